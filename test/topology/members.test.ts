@@ -29,6 +29,7 @@ describe('an all-clear needs members that come back', () => {
     ['$(cat /tmp/peers)', UNSURE],
     ['db-0.db', UNSURE],
     ['db-0,db-1', UNSURE],
+    ['@PEERS@', UNSURE],
     ['db-0.db:3306,db-1.db:3306', UNSURE],
     ['$HOSTNAME.db', UNSURE],
     ['db-0.other,db-1.other', UNSURE],
@@ -151,10 +152,18 @@ describe('an all-clear needs members that can join', () => {
 })
 
 describe('one StatefulSet for each zone must make one cluster', () => {
-  const inZones = (image: string, containerOf: (zone: string) => object) =>
+  const inZones = (
+    image: string,
+    containerOf: (zone: string) => object,
+    podOf = (_: string) => ({}),
+  ) =>
     ['a', 'b', 'c'].flatMap((zone, at) =>
       servers(image, containerOf(zone), {
-        pod: { nodeSelector: { [ZONE_LABEL]: zone }, topologySpreadConstraints: [] },
+        pod: {
+          nodeSelector: { [ZONE_LABEL]: zone },
+          topologySpreadConstraints: [],
+          ...podOf(zone),
+        },
       })
         .slice(at === 0 ? 0 : 1)
         .map((one) =>
@@ -183,13 +192,76 @@ describe('one StatefulSet for each zone must make one cluster', () => {
   })
 
   test.for([
-    ['&& [ "$HOSTNAME" = db-a-0 ]', CLEAR],
-    ['&& [ "${HOSTNAME##*-}" -eq 0 ]', UNSURE],
-    ['', UNSURE],
-  ])('Galera that is founded if the disk is empty %s is %s', async ([more, result]) => {
-    const { args } = withFlags({ ...GALERA, wsrep_cluster_address: 'gcomm://db' })
-    const start = `if [ ! -f /var/lib/mysql/grastate.dat ] ${more}; then new=--wsrep-new-cluster; fi
+    ['shop', CLEAR],
+    ['other', UNSURE],
+  ])("a ring whose last zone's file has the name %s is %s", async ([last, result]) => {
+    const name = 'options'
+    const mount = { name, mountPath: '/etc/cassandra/cassandra.yaml', subPath: 'cassandra.yaml' }
+    const objects = inZones(
+      'cassandra:5.0',
+      () => ({
+        env: env({ CASSANDRA_SEEDS: 'db-a-0.db' }),
+        volumeMounts: [...dataMounts('mysql'), mount],
+      }),
+      (zone) => ({ volumes: [{ name, configMap: { name: zone } }] }),
+    )
+    const files = Object.entries({ a: 'shop', b: "'shop'", c: last }).map(([zone, value]) => ({
+      apiVersion: 'v1',
+      kind: 'ConfigMap',
+      metadata: { name: zone },
+      data: { 'cassandra.yaml': `cluster_name: ${value}\nlisten_address: localhost` },
+    }))
+    expect(await survey([...objects, ...files])).toMatchObject({ result })
+  })
+
+  test.for([
+    ['a', { CASSANDRA_CLUSTER_NAME: 'shop' }, CLEAR],
+    ['c', { CASSANDRA_CLUSTER_NAME: 'shop' }, UNSURE],
+    ['c', { CASSANDRA_CLUSTER_NAME: 'shop', CASSANDRA_SEEDS: 'localhost' }, UNSURE],
+    ['c', { CASSANDRA_SEEDS: 'db-a-0.db' }, UNSURE],
+  ] as const)('a ring whose zone %s has only %j is %s', async ([odd, only, result]) => {
+    const usual = { CASSANDRA_CLUSTER_NAME: 'shop', CASSANDRA_SEEDS: 'db-a-0.db' }
+    const objects = inZones('cassandra:5.0', (zone) => ({ env: env(zone === odd ? only : usual) }))
+    expect(await survey(objects)).toMatchObject({ result })
+  })
+
+  test.for([
+    [{}, CLEAR],
+    [{ server_id: 1 }, UNSURE],
+    [{ gtid_mode: '' }, UNSURE],
+    [{ group_replication_group_name: '' }, UNSURE],
+    [{ group_replication_group_seeds: '' }, UNSURE],
+    [{ group_replication_local_address: '' }, UNSURE],
+    [{ group_replication_local_address: 'db-b-0.db:33061' }, UNSURE],
+  ] as const)('a group with %j in one zone is %s', async ([change, result]) => {
+    const objects = inZones('mysql:8.4', (zone) =>
+      withFlags({
+        ...GROUP,
+        server_id: ' abc'.indexOf(zone),
+        group_replication_group_name: 'aaaaaaaa-aaaa-aaaa-aaaa-aaaaaaaaaaaa',
+        group_replication_group_seeds: 'db-a-0.db:33061,db-b-0.db:33061',
+        group_replication_local_address: `db-${zone}-0.db:33061`,
+        ...(zone === 'c' && change),
+      }),
+    )
+    expect(await survey(objects)).toMatchObject({ result })
+  })
+
+  describe.for([
+    '! -f /var/lib/mysql/grastate.dat',
+    '! -d /bitnami/mariadb/data/mysql',
+    '! -r "$DATADIR/grastate.dat"',
+    '-z "$(ls -A /var/lib/mysql)"',
+  ])('Galera that is founded if [ %s ]', (isEmpty) => {
+    test.for([
+      ['&& [ "$HOSTNAME" = db-a-0 ]', CLEAR],
+      ['&& [ "${HOSTNAME##*-}" -eq 0 ]', UNSURE],
+      ['', UNSURE],
+    ])('%s is %s', async ([more, result]) => {
+      const { args } = withFlags({ ...GALERA, wsrep_cluster_address: 'gcomm://db' })
+      const start = `if [ ${isEmpty} ] ${more}; then new=--wsrep-new-cluster; fi
 exec docker-entrypoint.sh mariadbd ${args.join(' ')} $new`
-    expect(await survey(inZones('mariadb:11.8', () => bash(start)))).toMatchObject({ result })
+      expect(await survey(inZones('mariadb:11.8', () => bash(start)))).toMatchObject({ result })
+    })
   })
 })

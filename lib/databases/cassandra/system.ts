@@ -23,7 +23,13 @@ import { CASSANDRA_CLIENTS } from './clients.ts'
 import { CASSANDRA_STORAGE } from './storage.ts'
 import { CASSANDRA_ON_LAB } from './on-lab.ts'
 import { holdsZone, lacksZoneLabel, ZONE_FIELD } from '../../discovery/topology/zone-label.ts'
-import { doubtAboutNames, doubtAboutPeers, OF_EACH_POD } from '../../discovery/topology/peers.ts'
+import {
+  doubtAboutOwn,
+  doubtAboutPeers,
+  doubtAboutShared,
+  OF_EACH_POD,
+  ofMembers,
+} from '../../discovery/topology/peers.ts'
 import { doubtAboutSchemaTools } from './keyspaces/schema-tools.ts'
 
 const RACKS_FIX = `Make each node's zone its rack. A node with data can't change its rack: add a new datacenter with these variables, and rebuild into it. Pods have this label from Kubernetes 1.35 on.
@@ -43,7 +49,7 @@ const ITSELF = /^(127\.0\.0\.1|localhost|\$\(status\.podIP\))?(:\d+)?$/
 
 /** The entry point replaces the addresses in a mounted file, so only variables count. */
 const VARIABLES = { variables: /^CASSANDRA_/ }
-const ADDRESSES = ['listen_address', 'broadcast_address']
+const SEEDS = { setting: 'the seeds', clientPort: cassandraFacts.port, fewest: 1 } as const
 
 export const cassandraSystem: System = {
   name: 'cassandra',
@@ -119,7 +125,7 @@ export const cassandraSystem: System = {
       mayBeJoinedByHand: true,
       joinedBy: (config) =>
         bestSource(
-          seedLists(config).filter(({ value }) => !ITSELF.test(value)),
+          otherSeeds(config),
           config.hasLabel(/^cassandra\.datastax\.com\/seed-node$/),
           config.mentions(/seed/i),
         ),
@@ -173,11 +179,16 @@ function read(ring: Layout, around: Surroundings): Reading {
 
 /** A node remembers its peers, so one seed is enough for its return. */
 function doubtAboutSeeds(ring: Layout, around: Surroundings): string | undefined {
-  const lists = seedLists(ring.config).filter(({ value }) => !ITSELF.test(value))
-  if (!around.view.isPlanned || lists.length === 0 || ring.members.length < 2) return undefined
-  const seeds = { setting: 'the seeds', lists, clientPort: cassandraFacts.port, fewest: 1 } as const
-  const aboutNames = doubtAboutNames(ring.config.settings(VARIABLES), 'cluster_name', ADDRESSES)
-  return doubtAboutPeers(ring, around, seeds) ?? aboutNames
+  if (!around.view.isPlanned || !otherSeeds(ring.config)[0] || !ring.members[1]) return undefined
+  return (
+    doubtAboutPeers(ring, around, { ...SEEDS, listsOf: otherSeeds }) ??
+    doubtAboutShared(ofMembers(ring, around, CASSANDRA), 'cluster_name') ??
+    doubtAboutOwn(ofMembers(ring, around, VARIABLES), ['listen_address', 'broadcast_address'])
+  )
+}
+
+function otherSeeds(config: Configuration): Fact<string>[] {
+  return seedLists(config).filter(({ value }) => !ITSELF.test(value))
 }
 
 /** With these values, a node owns no data until somebody runs `nodetool join`. */

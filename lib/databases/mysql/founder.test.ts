@@ -35,7 +35,8 @@ test.for([
   ['PEER; if [ $? -ne 0 ]; then FOUND; fi', CLEAR],
   ['flags=--wsrep-new-cluster; PEER && flags=', CLEAR],
   ['peers=$(getent hosts db | cut -f1); [ -z "$peers" ] && FOUND', CLEAR],
-  ['[ -z "$(ls -A /var/lib/mysql)" ] && FOUND', CLEAR],
+  ['FIRST && [ -z "$(ls -A /var/lib/mysql)" ] && FOUND', CLEAR],
+  ['[ -z "$(ls -A /var/lib/mysql)" ] && FOUND', UNKNOWN],
   [
     'up=no; for p in db-0 db-1; do [ $p = $HOSTNAME ] && continue; nc -z $p 1 && up=yes; done; [ $up = no ] && FOUND',
     CLEAR,

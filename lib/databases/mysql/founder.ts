@@ -13,7 +13,7 @@ import type { Founder } from '../../discovery/topology/pitfalls.ts'
 import { requestsOf } from '../../discovery/server-config/requests.ts'
 import { ownFile } from '../../base/std/installation.ts'
 import { MYSQL_CLIENTS, settingsIn } from './clients.ts'
-import { ofOrdinal, outcomesOnReturn } from './start-guards.ts'
+import { ofOrdinal, onEmptyDisk, outcomesOnReturn } from './start-guards.ts'
 import { MYSQLD } from './settings.ts'
 
 const YES = /^(yes|true|1)$/i
@@ -91,9 +91,7 @@ export function founderOf(workload: Configuration): Founder | undefined {
 /** Whether this pod is sure to found a Galera cluster if its disk is empty. */
 export function foundsAtFirst(pod: string, workload: Configuration): boolean {
   const outcomeOf = (guard: ShellCommand): Outcome =>
-    /^test -[defs] \/var\/lib\/mysql\/./.test(lineOf(guard))
-      ? 'fails'
-      : (ofOrdinal(guard, pod) ?? 'unclear')
+    onEmptyDisk(guard) ?? ofOrdinal(guard, pod) ?? 'unclear'
   return canUse(NEW_CLUSTER, workload.shellCommands('start'), outcomeOf) === 'yes'
 }
 

@@ -4,13 +4,19 @@ import { SETUP_ROLES } from '../../discovery/server-config/pod-config.ts'
 import { requestsOf } from '../../discovery/server-config/requests.ts'
 import { canHold } from '../../discovery/server-config/shell/conditions.ts'
 import type { Layout } from '../../discovery/topology/layout.ts'
-import { doubtAboutNames, doubtAboutPeers } from '../../discovery/topology/peers.ts'
+import {
+  doubtAboutOwn,
+  doubtAboutPeers,
+  doubtAboutShared,
+  ofMembers,
+} from '../../discovery/topology/peers.ts'
 import type { Surroundings } from '../../discovery/topology/surroundings.ts'
 import { MYSQL_CLIENTS } from './clients.ts'
 import { foundsAtFirst, sendsOnReturn } from './founder.ts'
 import { MYSQLD } from './settings.ts'
 import { ofOrdinal, outcomesOnReturn } from './start-guards.ts'
 import { mysqlFacts } from './facts.ts'
+import type { Fact } from '../../base/model/fact.ts'
 
 export const ORACLE_LABEL = /^mysql\.oracle\.com\/cluster$/
 const OPERATOR_IMAGE = /^(mariadb|percona-xtradb-cluster|percona-server-mysql)-operator$/
@@ -24,30 +30,34 @@ export function doubtAboutGroup(group: Layout, around: Surroundings): string | u
   if (needsNoEvidence(group)) return undefined
   if (askEach(group, around, startsGroup).includes(false))
     return 'Nothing shows that each member starts Group Replication after a restart. To settle it, turn group_replication_start_on_boot on, or let a run tell.'
-  const [settings, setting] = [config.settings(MYSQLD), 'group_replication_group_seeds']
-  if (!settings.booleans('gtid_mode').some(({ value }) => value) || !settings.values(ADDRESS)[0])
+  const [members, setting] = [ofMembers(group, around, MYSQLD), 'group_replication_group_seeds']
+  const haveGtids = members.every((one) => one.booleans('gtid_mode').some(({ value }) => value))
+  if (!haveGtids || !members.every((one) => one.values(ADDRESS)[0]))
     return `A member can join only with gtid_mode=ON and a ${ADDRESS}. To settle it, set both, or let a run tell.`
+  const listsOf = (one: Configuration): Fact<string>[] => one.settings(MYSQLD).resolved(setting)
   return (
-    doubtAboutPeers(group, around, { ...PEERS, setting, lists: settings.resolved(setting) }) ??
-    doubtAboutNames(settings, 'group_replication_group_name', ['server_id', ADDRESS])
+    doubtAboutPeers(group, around, { ...PEERS, setting, listsOf }) ??
+    doubtAboutShared(members, 'group_replication_group_name') ??
+    doubtAboutOwn(members, ['server_id', ADDRESS])
   )
 }
 
 export function doubtAboutGalera(cluster: Layout, around: Surroundings): string | undefined {
-  const { config } = cluster
   if (needsNoEvidence(cluster)) return undefined
   if (askEach(cluster, around, foundsAtFirst).filter(Boolean).length > 1)
     return 'With empty disks, several pods each start a cluster of their own. To settle it, let only one use --wsrep-new-cluster.'
-  const setting = 'wsrep_cluster_address'
-  const lists = [
-    ...config.settings(MYSQLD).resolved(setting),
-    ...config.variables(/_GALERA_CLUSTER_ADDRESS$|^CLUSTER_JOIN$/),
-  ]
-    // `founderOf` judges when the empty address is used.
-    .filter(({ value }) => !/^(gcomm:\/\/)?$/.test(value))
+  const [members, setting] = [ofMembers(cluster, around, MYSQLD), 'wsrep_cluster_address']
+  const listsOf = (config: Configuration): Fact<string>[] =>
+    [
+      ...config.settings(MYSQLD).resolved(setting),
+      ...config.variables(/_GALERA_CLUSTER_ADDRESS$|^CLUSTER_JOIN$/),
+    ]
+      // `founderOf` judges when the empty address is used.
+      .filter(({ value }) => !/^(gcomm:\/\/)?$/.test(value))
   return (
-    doubtAboutPeers(cluster, around, { ...PEERS, setting, lists }) ??
-    doubtAboutNames(config.settings(MYSQLD), 'wsrep_cluster_name', ['wsrep_node_address'])
+    doubtAboutPeers(cluster, around, { ...PEERS, setting, listsOf }) ??
+    doubtAboutShared(members, 'wsrep_cluster_name') ??
+    doubtAboutOwn(members, ['wsrep_node_address'])
   )
 }
 

@@ -142,6 +142,13 @@ function outcomeOfFile(
   return mayLast && !/^\/(etc|run|tmp)\//.test(path) ? 'unclear' : 'either'
 }
 
+/** How a check ends that looks for data before the first start. */
+export function onEmptyDisk(guard: ShellCommand): Outcome | undefined {
+  const [, flag] = /^test -([adefrsnz]) /.exec(lineOf(guard)) ?? []
+  if (flag === undefined || !withInputs(guard).some(readsData)) return undefined
+  return flag === 'z' ? 'succeeds' : 'fails'
+}
+
 /** How a check ends that asks whether this is the first pod. */
 export function ofOrdinal(guard: ShellCommand, pod: string): Outcome | undefined {
   const [, sign, set = ''] =

@@ -174,7 +174,7 @@ describe('a server that founds a cluster at each start', () => {
           'bash',
           '-c',
           `${before}
-          if [ ! -d /data/mysql ]; then
+          if [ ! -d /data/mysql ] && [ "$HOSTNAME" = db-0 ]; then
             NEW=--wsrep-new-cluster
           elif [ "$RECOVER" = "true" ]; then
             if [ -f /data/grastate.dat ]; then

@@ -1,5 +1,6 @@
 import { type Fact, isCertain } from '../../base/model/fact.ts'
-import type { Settings } from '../server-config/settings.ts'
+import type { Configuration } from '../server-config/configuration.ts'
+import type { Dialect, Settings } from '../server-config/settings.ts'
 import { namesIn, valuesOf } from './listed-members.ts'
 import type { Layout } from './layout.ts'
 import type { Member } from './parts.ts'
@@ -7,8 +8,8 @@ import type { Surroundings } from './surroundings.ts'
 
 interface PeerLists {
   readonly setting: string
-  /** All values that it may have, each with hosts between commas. */
-  readonly lists: readonly Fact<string>[]
+  /** All values that it may have in a workload, each with hosts between commas. */
+  readonly listsOf: (workload: Configuration) => readonly Fact<string>[]
   readonly clientPort: number
   /** How many members each must name. With two, every member finds another. */
   readonly fewest: 1 | 2
@@ -19,29 +20,44 @@ const LACKS_COMMA = /^[^$]*\w[ ;]+\w/
 /** A variable that holds the name or the zone of its pod. */
 export const OF_EACH_POD = /\$\((metadata\.name|[^)]*\/zone'\])\)/
 
-/** Members join only if they agree on `shared`, and each has its `own` values, such as an address. */
-export function doubtAboutNames(all: Settings, shared: string, own: string[]): string | undefined {
-  const given = all.resolved(shared)
-  const { size } = new Set(given.filter(isCertain).map(({ value }) => value))
-  if (size > 1 || given.some(({ value }) => OF_EACH_POD.test(value)))
-    return `Its members differ in ${shared}. To settle it, give all the same.`
-  const same = own.find((name) => {
-    const fact = all.only(name)
-    return fact && isCertain(fact) && /^(?!auto$)[a-z\d.:-]+$/.test(fact.value)
+/** The settings of each member. What one workload sets is no evidence for another. */
+export function ofMembers({ parts }: Layout, around: Surroundings, dialect: Dialect): Settings[] {
+  return parts.flatMap((part) => part.members.map(() => around.configOf(part).settings(dialect)))
+}
+
+/** Members join only if they agree on this setting. */
+export function doubtAboutShared(members: readonly Settings[], name: string): string | undefined {
+  const possible = (one: Settings): string[] => one.resolved(name).map(({ value }) => value)
+  const values = members.map((one) => one.only(name)?.value ?? possible(one).join())
+  if (values.every((one) => one === values[0] && !OF_EACH_POD.test(one))) return undefined
+  return `Its members differ in ${name}. To settle it, give all the same.`
+}
+
+/** Members join only if each has its own value for these settings, such as an address. */
+export function doubtAboutOwn(members: readonly Settings[], names: string[]): string | undefined {
+  const same = names.find((name) => {
+    const facts = members.flatMap((one) => one.only(name) ?? []).filter(isCertain)
+    const constants = facts.flatMap(({ value }) => value.match(/^(?!auto$)[a-z\d.:-]+$/) ?? [])
+    return new Set(constants).size < constants.length
   })
-  return same && `All members have the same ${same}. To settle it, give each its own.`
+  return same && `Several members have the same ${same}. To settle it, give each its own.`
 }
 
 /** Says so unless the objects show that a member which starts is told of the others. */
 export function doubtAboutPeers(
   database: Layout,
   around: Surroundings,
-  { setting, lists, clientPort, fewest }: PeerLists,
+  { setting, listsOf, clientPort, fewest }: PeerLists,
 ): string | undefined {
-  const texts = lists.flatMap((list) => valuesOf(list, database.config))
   const isMisspelt = (text: string): boolean =>
     LACKS_COMMA.test(text) || text.split(/\D/).includes(`${clientPort}`)
-  const named = texts.map((text) => membersIn(isMisspelt(text) ? '' : text, database, around))
+  const named = database.parts.flatMap((part) => {
+    const workload = around.configOf(part)
+    const texts = listsOf(workload).flatMap((list) => valuesOf(list, workload))
+    // Without a list, a member knows only itself.
+    if (texts.length === 0) return part.members.map((member) => new Set([member]))
+    return texts.map((text) => membersIn(isMisspelt(text) ? '' : text, database, around))
+  })
   // Lists without a common member may make separate clusters.
   const meets = (one: Set<Member>): boolean =>
     named.every((other) => [...one].some((member) => other.has(member)))
