@@ -155,14 +155,14 @@ describe('one StatefulSet for each zone must make one cluster', () => {
   const inZones = (
     image: string,
     containerOf: (zone: string) => object,
-    podOf = (_: string) => ({}),
+    podOf?: (zone: string) => object,
   ) =>
     ['a', 'b', 'c'].flatMap((zone, at) =>
       servers(image, containerOf(zone), {
         pod: {
           nodeSelector: { [ZONE_LABEL]: zone },
           topologySpreadConstraints: [],
-          ...podOf(zone),
+          ...podOf?.(zone),
         },
       })
         .slice(at === 0 ? 0 : 1)

@@ -31,7 +31,7 @@ export function markMomentary<Input extends object, Output extends object & { $m
   )
 }
 
-type SdkError = Parameters<typeof isTransientError>[0]
+export type SdkError = Parameters<typeof isTransientError>[0]
 
 function isSdkError(error: unknown): error is SdkError {
   return error instanceof Error

@@ -2,6 +2,7 @@ import { isDrop, LONG_RETRIES, pauseAfterMs, RETRIES } from '../../base/std/drop
 import { betweenCommands } from '../../base/std/command-state.ts'
 import { BUDGETS } from '../../base/std/budgets.ts'
 import { valueAt } from '../../base/std/fields.ts'
+import type { SdkError } from './momentary.ts'
 
 interface Token {
   getRetryCount(): number
@@ -14,7 +15,7 @@ interface Token {
 
 interface Failure {
   readonly errorType: string
-  readonly error?: Error & { readonly $metadata?: { clockSkewCorrected?: true } }
+  readonly error?: SdkError
   readonly retryAfterHint?: Date
 }
 
@@ -71,7 +72,7 @@ async function isFinalDespiteClock(
 ): Promise<boolean> {
   if (errorType !== 'TRANSIENT' || !error?.$metadata?.clockSkewCorrected) return false
   const { isClockSkewError, isTransientError } = await import('@smithy/core/retry')
-  delete error.$metadata.clockSkewCorrected
+  Reflect.deleteProperty(error.$metadata, 'clockSkewCorrected')
   return !isTransientError(error) && (knowsTime === true || !isClockSkewError(error))
 }
 
