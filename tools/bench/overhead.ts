@@ -4,7 +4,8 @@ import { Command } from 'commander'
 import type { TimelineEvent } from '../../lib/base/model/timeline.ts'
 import { readRun } from '../../lib/report/read-run.ts'
 import { readTimeline } from '../../lib/report/records.ts'
-import { coveredMs, pairSpans, uncovered } from '../../lib/report/spans.ts'
+import { coveredMs, uncovered } from './gaps.ts'
+import { pairSpans } from '../../lib/report/spans.ts'
 import { formatDuration } from '../../lib/base/std/text.ts'
 
 /** A stretch of a run in which the harness itself took the time. */

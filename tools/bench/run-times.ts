@@ -1,7 +1,8 @@
 import { fileStem } from '../../lib/runner/project/collect.ts'
 import { deploysAlike, type MeasuredTimes, setupOfId } from '../../lib/base/model/run-time.ts'
 import type { ScenarioInfo, ScenarioResult } from '../../lib/base/model/scenario.ts'
-import { coveredMs, type Span } from '../../lib/report/spans.ts'
+import { coveredMs } from './gaps.ts'
+import type { Span } from '../../lib/report/spans.ts'
 
 /** A run whose files ran one at a time. */
 export interface TimedRun {

@@ -79,10 +79,6 @@ export class ScenarioWorker {
     this.ended.catch(() => undefined)
   }
 
-  get pid(): number | undefined {
-    return this.#child.pid
-  }
-
   /**
    * Kills vitest and its workers and waits until all are gone, so that nobody changes the cluster
    * while the supervisor undoes. It uses SIGKILL at once, because everything important is already

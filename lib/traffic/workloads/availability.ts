@@ -5,18 +5,11 @@ import { drawLatest, dueTimesNs, type LoadOptions } from './pace.ts'
 export interface AvailabilityOptions extends LoadOptions {
   /** The share of operations that read; the others write. */
   readonly readShare?: number
-  /** The number of registers that each client writes. */
-  readonly keysPerClient?: number
-  /**
-   * The timestamps of all writes are above this value; microseconds. If a table has seen earlier
-   * writes to the same keys, their timestamps must be below it.
-   */
-  readonly timestampsAboveMicros?: number
 }
 
 const WORKLOAD = 'availability'
 const DEFAULT_READ_SHARE = 0.5
-const DEFAULT_KEYS_PER_CLIENT = 4
+const KEYS_PER_CLIENT = 4
 
 /**
  * Tiny reads and writes in each zone. A client writes only its own registers, with timestamps 1, 2,
@@ -25,18 +18,17 @@ const DEFAULT_KEYS_PER_CLIENT = 4
  * one zone.
  */
 export function availabilitySchedules(options: AvailabilityOptions): Schedule[] {
-  const { clients, keysPerClient = DEFAULT_KEYS_PER_CLIENT } = options
+  const { clients } = options
   const keysOf = new Map(
     clients.map(({ process }) => [
       process,
-      Array.from({ length: keysPerClient }, (_, i) => `${process}-r${i}`),
+      Array.from({ length: KEYS_PER_CLIENT }, (_, i) => `${process}-r${i}`),
     ]),
   )
   const allKeys = [...keysOf.values()].flat()
   return clients.map((client) => {
     const random = seededRandom(`${options.seed}/availability/${client.zone}`)
     const ownKeys = keysOf.get(client.process) ?? []
-    const above = options.timestampsAboveMicros ?? 0
     let written = 0
     const operations = dueTimesNs(options, client).map((dueNs, index): PlannedOperation => {
       if (random.next() < (options.readShare ?? DEFAULT_READ_SHARE)) {
@@ -49,7 +41,7 @@ export function availabilitySchedules(options: AvailabilityOptions): Schedule[] 
         kind: 'write',
         key: random.pick(ownKeys),
         value: `${client.process}-${written}`,
-        timestampMicros: above + written,
+        timestampMicros: written,
         dueNs,
       }
     })

@@ -10,12 +10,6 @@ export interface SeriesOptions extends LoadOptions {
    * The share of operations that read the present set or bank, or an older one; the others write.
    */
   readonly readShare?: number
-  /**
-   * The time between the end of the load and the last reads, milliseconds. It must be longer than
-   * an operation may take. Otherwise nobody looks for a write that is acknowledged late. Default
-   * 5000.
-   */
-  readonly settleMs?: number
   /** Part of the names of the sets or banks, so that two loads on one table don't meet. */
   readonly name?: string
 }
@@ -32,7 +26,8 @@ export interface LastReadOptions extends LoadOptions {
   readonly readsPerSecond?: number
 }
 
-const DEFAULT_SETTLE_MS = 5_000
+/** The pause before the last reads. Nobody looks for a write that is acknowledged after them. */
+const SETTLE_MS = 5_000
 
 /**
  * The parts of a kind of load: `load` makes a client's operations, and `reads` makes its last
@@ -49,13 +44,13 @@ export function seriesSchedules<Options extends SeriesOptions>(
   series: Series<Options>,
   options: Options,
 ): Schedule[] {
-  const { clients, durationMs, settleMs = DEFAULT_SETTLE_MS } = options
+  const { clients, durationMs } = options
   const reads = series.reads(options, durationMs)
   return clients.map((client) => {
     const load = series.load(options, client)
     const last = lastReadsOf(client, reads, {
       ...options,
-      startMs: durationMs + settleMs,
+      startMs: durationMs + SETTLE_MS,
       firstIndex: (load.at(-1)?.index ?? -1) + 1,
     })
     return { workload: series.workload, ...client, operations: [...load, ...last] }

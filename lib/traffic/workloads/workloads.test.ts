@@ -143,12 +143,12 @@ test('money is moved between two accounts of a bank that is there, and each is r
 })
 
 test('a register has one writer, whose timestamps rise; everybody reads it', () => {
-  const schedules = availabilitySchedules({ ...options, timestampsAboveMicros: 1000 })
+  const schedules = availabilitySchedules(options)
   for (const { process, operations } of schedules) {
     const writes = operations.filter(({ kind }) => kind === 'write')
     expect(writes.every(({ key }) => key.startsWith(process))).toBe(true)
     expect(writes.map(({ timestampMicros }) => timestampMicros)).toEqual(
-      [...writes.keys()].map((i) => 1001 + i),
+      [...writes.keys()].map((i) => 1 + i),
     )
     const read = new Set(operations.filter(({ kind }) => kind === 'read').map(({ key }) => key))
     expect(read.size).toBe(12)
