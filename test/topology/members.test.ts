@@ -228,6 +228,12 @@ describe('one StatefulSet for each zone must make one cluster', () => {
   test.for([
     [{}, CLEAR],
     [{ server_id: 1 }, UNSURE],
+    [{ server_id: '' }, UNSURE],
+    [{ gtid_mode: 'on' }, CLEAR],
+    [{ report_host: 'db-b-0.db' }, UNSURE],
+    [{ lower_case_table_names: 1 }, UNSURE],
+    [{ group_replication_single_primary_mode: 'OFF' }, UNSURE],
+    [{ group_replication_group_seeds: 'db-a-0.db,db-b-0.db,db-c-0.other' }, UNSURE],
     [{ gtid_mode: '' }, UNSURE],
     [{ group_replication_group_name: '' }, UNSURE],
     [{ group_replication_group_seeds: '' }, UNSURE],
@@ -237,6 +243,7 @@ describe('one StatefulSet for each zone must make one cluster', () => {
     const objects = inZones('mysql:8.4', (zone) =>
       withFlags({
         ...GROUP,
+        report_host: `db-${zone}-0.db`,
         server_id: ' abc'.indexOf(zone),
         group_replication_group_name: 'aaaaaaaa-aaaa-aaaa-aaaa-aaaaaaaaaaaa',
         group_replication_group_seeds: 'db-a-0.db:33061,db-b-0.db:33061',
@@ -245,6 +252,43 @@ describe('one StatefulSet for each zone must make one cluster', () => {
       }),
     )
     expect(await survey(objects)).toMatchObject({ result })
+  })
+
+  test.for(['DC', 'ENDPOINT_SNITCH'])(
+    'the doubt names a node without CASSANDRA_%s',
+    async (name) => {
+      const objects = inZones('cassandra:5.0', (zone) => ({
+        env: env({
+          CASSANDRA_SEEDS: 'db-a-0.db',
+          ...(zone !== 'c' && { [`CASSANDRA_${name}`]: 'x' }),
+        }),
+      }))
+      expect((await survey(objects)).doubt).toContain(`${name.toLowerCase()} for db-a-0 and db-c-0`)
+    },
+  )
+
+  const PEERS = 'gcomm://db-a-0.db,db-b-0.db,db-c-0.db'
+  const galera = (change = {}) => withFlags({ ...GALERA, wsrep_cluster_address: PEERS, ...change })
+  test.for([
+    ['another spelling', galera({ wsrep_on: '1' }), CLEAR],
+    ['no wsrep_on', galera({ wsrep_on: '' }), UNSURE],
+    ['no provider', galera({ wsrep_provider: '' }), UNSURE],
+    ['another name', { ...galera(), env: env({ MARIADB_GALERA_CLUSTER_NAME: 'x' }) }, UNSURE],
+    ['an arbitrator', { command: ['garbd', '-a', PEERS] }, CLEAR],
+    ['an arbitrator in a script', bash(`exec garbd --address="${PEERS}"`), CLEAR],
+    ['an arbitrator of others', { command: ['garbd', '--address', 'gcomm://x'] }, UNSURE],
+  ] as const)('Galera with %s in one zone', async ([, last, result]) => {
+    const objects = inZones('team/mariadb-galera:11', (zone) => (zone === 'c' ? last : galera()))
+    expect(await survey(objects)).toMatchObject({ result })
+  })
+
+  test.for([
+    ['"serviceName":"db"', '"serviceName":"other"'],
+    ['"app":"db"', '"app":"other"'],
+  ] as const)('a member has no name in DNS if its %s becomes %s', async ([right, wrong]) => {
+    const objects = inZones('mariadb:11.8', () => galera())
+    const last = JSON.parse(JSON.stringify(objects.pop()).replaceAll(right, wrong))
+    expect((await survey([...objects, last])).doubt).toContain('db-c-0')
   })
 
   describe.for([

@@ -25,11 +25,11 @@ import { CASSANDRA_ON_LAB } from './on-lab.ts'
 import { holdsZone, lacksZoneLabel, ZONE_FIELD } from '../../discovery/topology/zone-label.ts'
 import {
   doubtAboutOwn,
-  doubtAboutPeers,
   doubtAboutShared,
   OF_EACH_POD,
   ofMembers,
-} from '../../discovery/topology/peers.ts'
+} from '../../discovery/topology/member-settings.ts'
+import { doubtAboutPeers } from '../../discovery/topology/peers.ts'
 import { doubtAboutSchemaTools } from './keyspaces/schema-tools.ts'
 
 const RACKS_FIX = `Make each node's zone its rack. A node with data can't change its rack: add a new datacenter with these variables, and rebuild into it. Pods have this label from Kubernetes 1.35 on.
@@ -49,6 +49,8 @@ const ITSELF = /^(127\.0\.0\.1|localhost|\$\(status\.podIP\))?(:\d+)?$/
 
 /** The entry point replaces the addresses in a mounted file, so only variables count. */
 const VARIABLES = { variables: /^CASSANDRA_/ }
+const ADDRESSES = ['listen_address', 'broadcast_address']
+const SHARED = ['cluster_name', 'endpoint_snitch', 'datacenter', 'dc', 'internode_encryption']
 const SEEDS = { setting: 'the seeds', clientPort: cassandraFacts.port, fewest: 1 } as const
 
 export const cassandraSystem: System = {
@@ -182,8 +184,8 @@ function doubtAboutSeeds(ring: Layout, around: Surroundings): string | undefined
   if (!around.view.isPlanned || !otherSeeds(ring.config)[0] || !ring.members[1]) return undefined
   return (
     doubtAboutPeers(ring, around, { ...SEEDS, listsOf: otherSeeds }) ??
-    doubtAboutShared(ofMembers(ring, around, CASSANDRA), 'cluster_name') ??
-    doubtAboutOwn(ofMembers(ring, around, VARIABLES), ['listen_address', 'broadcast_address'])
+    doubtAboutShared(ofMembers(ring.parts, around, CASSANDRA), SHARED) ??
+    doubtAboutOwn(ofMembers(ring.parts, around, VARIABLES), ADDRESSES)
   )
 }
 

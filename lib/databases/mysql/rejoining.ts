@@ -6,10 +6,10 @@ import { canHold } from '../../discovery/server-config/shell/conditions.ts'
 import type { Layout } from '../../discovery/topology/layout.ts'
 import {
   doubtAboutOwn,
-  doubtAboutPeers,
   doubtAboutShared,
   ofMembers,
-} from '../../discovery/topology/peers.ts'
+} from '../../discovery/topology/member-settings.ts'
+import { doubtAboutPeers } from '../../discovery/topology/peers.ts'
 import type { Surroundings } from '../../discovery/topology/surroundings.ts'
 import { MYSQL_CLIENTS } from './clients.ts'
 import { foundsAtFirst, sendsOnReturn } from './founder.ts'
@@ -21,6 +21,12 @@ import type { Fact } from '../../base/model/fact.ts'
 export const ORACLE_LABEL = /^mysql\.oracle\.com\/cluster$/
 const OPERATOR_IMAGE = /^(mariadb|percona-xtradb-cluster|percona-server-mysql)-operator$/
 const ADDRESS = 'group_replication_local_address'
+const SHARED_IN_GROUP = [
+  'group_replication_group_name',
+  'group_replication_single_primary_mode',
+  'lower_case_table_names',
+]
+const SHARED_IN_GALERA = ['wsrep_cluster_name', 'galera_cluster_name', 'wsrep_on', 'wsrep_provider']
 const PEERS = { clientPort: mysqlFacts.port, fewest: 2 } as const
 
 export function doubtAboutGroup(group: Layout, around: Surroundings): string | undefined {
@@ -30,15 +36,18 @@ export function doubtAboutGroup(group: Layout, around: Surroundings): string | u
   if (needsNoEvidence(group)) return undefined
   if (askEach(group, around, startsGroup).includes(false))
     return 'Nothing shows that each member starts Group Replication after a restart. To settle it, turn group_replication_start_on_boot on, or let a run tell.'
-  const [members, setting] = [ofMembers(group, around, MYSQLD), 'group_replication_group_seeds']
-  const haveGtids = members.every((one) => one.booleans('gtid_mode').some(({ value }) => value))
-  if (!haveGtids || !members.every((one) => one.values(ADDRESS)[0]))
-    return `A member can join only with gtid_mode=ON and a ${ADDRESS}. To settle it, set both, or let a run tell.`
+  const setting = 'group_replication_group_seeds'
+  const members = ofMembers(group.parts, around, MYSQLD)
+  const unfit = members.find(
+    ([, one]) => !one.booleans('gtid_mode').some(({ value }) => value) || !one.values(ADDRESS)[0],
+  )
+  if (unfit)
+    return `${unfit[0]} can join only with gtid_mode=ON and a ${ADDRESS}. To settle it, set both, or let a run tell.`
   const listsOf = (one: Configuration): Fact<string>[] => one.settings(MYSQLD).resolved(setting)
   return (
     doubtAboutPeers(group, around, { ...PEERS, setting, listsOf }) ??
-    doubtAboutShared(members, 'group_replication_group_name') ??
-    doubtAboutOwn(members, ['server_id', ADDRESS])
+    doubtAboutShared(members, SHARED_IN_GROUP) ??
+    doubtAboutOwn(members, ['server_id', 'report_host', ADDRESS])
   )
 }
 
@@ -46,19 +55,26 @@ export function doubtAboutGalera(cluster: Layout, around: Surroundings): string 
   if (needsNoEvidence(cluster)) return undefined
   if (askEach(cluster, around, foundsAtFirst).filter(Boolean).length > 1)
     return 'With empty disks, several pods each start a cluster of their own. To settle it, let only one use --wsrep-new-cluster.'
-  const [members, setting] = [ofMembers(cluster, around, MYSQLD), 'wsrep_cluster_address']
+  const servers = cluster.parts.filter((part) => !arbitratorFlags(around.configOf(part))[0])
+  const [members, setting] = [ofMembers(servers, around, MYSQLD), 'wsrep_cluster_address']
   const listsOf = (config: Configuration): Fact<string>[] =>
     [
       ...config.settings(MYSQLD).resolved(setting),
       ...config.variables(/_GALERA_CLUSTER_ADDRESS$|^CLUSTER_JOIN$/),
+      ...arbitratorFlags(config).filter(({ value }) => value.includes('gcomm://')),
     ]
       // `founderOf` judges when the empty address is used.
       .filter(({ value }) => !/^(gcomm:\/\/)?$/.test(value))
   return (
     doubtAboutPeers(cluster, around, { ...PEERS, setting, listsOf }) ??
-    doubtAboutShared(members, 'wsrep_cluster_name') ??
+    doubtAboutShared(members, SHARED_IN_GALERA) ??
     doubtAboutOwn(members, ['wsrep_node_address'])
   )
+}
+
+function arbitratorFlags({ pods }: Configuration): Fact<string>[] {
+  const starts = pods.flatMap(({ commands }) => commands).filter((one) => one.program === 'garbd')
+  return starts.flatMap(({ value: words, source }) => words.map((value) => ({ value, source })))
 }
 
 /** An operator tells each member of the others while it starts. */

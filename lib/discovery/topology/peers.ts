@@ -1,6 +1,5 @@
-import { type Fact, isCertain } from '../../base/model/fact.ts'
+import type { Fact } from '../../base/model/fact.ts'
 import type { Configuration } from '../server-config/configuration.ts'
-import type { Dialect, Settings } from '../server-config/settings.ts'
 import { namesIn, valuesOf } from './listed-members.ts'
 import type { Layout } from './layout.ts'
 import type { Member } from './parts.ts'
@@ -17,32 +16,6 @@ interface PeerLists {
 
 const LACKS_COMMA = /^[^$]*\w[ ;]+\w/
 
-/** A variable that holds the name or the zone of its pod. */
-export const OF_EACH_POD = /\$\((metadata\.name|[^)]*\/zone'\])\)/
-
-/** The settings of each member. What one workload sets is no evidence for another. */
-export function ofMembers({ parts }: Layout, around: Surroundings, dialect: Dialect): Settings[] {
-  return parts.flatMap((part) => part.members.map(() => around.configOf(part).settings(dialect)))
-}
-
-/** Members join only if they agree on this setting. */
-export function doubtAboutShared(members: readonly Settings[], name: string): string | undefined {
-  const possible = (one: Settings): string[] => one.resolved(name).map(({ value }) => value)
-  const values = members.map((one) => one.only(name)?.value ?? possible(one).join())
-  if (values.every((one) => one === values[0] && !OF_EACH_POD.test(one))) return undefined
-  return `Its members differ in ${name}. To settle it, give all the same.`
-}
-
-/** Members join only if each has its own value for these settings, such as an address. */
-export function doubtAboutOwn(members: readonly Settings[], names: string[]): string | undefined {
-  const same = names.find((name) => {
-    const facts = members.flatMap((one) => one.only(name) ?? []).filter(isCertain)
-    const constants = facts.flatMap(({ value }) => value.match(/^(?!auto$)[a-z\d.:-]+$/) ?? [])
-    return new Set(constants).size < constants.length
-  })
-  return same && `Several members have the same ${same}. To settle it, give each its own.`
-}
-
 /** Says so unless the objects show that a member which starts is told of the others. */
 export function doubtAboutPeers(
   database: Layout,
@@ -51,6 +24,15 @@ export function doubtAboutPeers(
 ): string | undefined {
   const isMisspelt = (text: string): boolean =>
     LACKS_COMMA.test(text) || text.split(/\D/).includes(`${clientPort}`)
+  // A list of all peers has the names by which they call each other.
+  const all = listsOf(database.config).flatMap((list) => valuesOf(list, database.config))
+  const nameless = database.members.find((member) =>
+    all
+      .filter((text) => fewest > 1 && namesIn(text).some(([first]) => first === member.name))
+      .some((text) => !membersIn(text, database, around).has(member)),
+  )
+  if (nameless)
+    return `Nothing shows that the name of ${nameless.name} in ${setting} resolves. To settle it, write POD.SERVICE, where SERVICE is the StatefulSet's serviceName and a headless Service that selects the pod.`
   const named = database.parts.flatMap((part) => {
     const workload = around.configOf(part)
     const texts = listsOf(workload).flatMap((list) => valuesOf(list, workload))
@@ -68,19 +50,22 @@ export function doubtAboutPeers(
 /** The members that a list of hosts names, by their pods or by a Service. A pod's address doesn't last. */
 export function membersIn(list: string, { parts }: Layout, around: Surroundings): Set<Member> {
   const names = namesIn(list)
-  const named = parts.flatMap(({ members, shared: { serviceName } }) =>
-    members.filter(({ name, pod }) => {
+  const named = parts.flatMap(({ members, shared: { serviceName, namespace } }) => {
+    const own = around.view.services?.find(
+      ({ metadata }) => metadata?.name === serviceName && metadata?.namespace === namespace,
+    )
+    return members.filter(({ name, pod }) => {
       const services = pod ? around.servicesOf(pod) : []
-      const own = services.find(({ metadata }) => metadata?.name === serviceName)
       // Others find a pod only by its name below a headless Service.
-      const resolves = list.includes(`${name}.`) && (!own || own.spec?.clusterIP === 'None')
+      const isServed = !own || !pod || (own.spec?.clusterIP === 'None' && services.includes(own))
+      const resolves = list.includes(`${name}.`) && isServed
       return names.some(
         ([first, domain = serviceName]) =>
           first === serviceName ||
           services.some(({ metadata }) => metadata?.name === first) ||
           (resolves && first === name && domain === serviceName),
       )
-    }),
-  )
+    })
+  })
   return new Set(named)
 }
