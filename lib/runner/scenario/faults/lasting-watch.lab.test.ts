@@ -7,6 +7,7 @@ import { borrowApiServer } from '../../../cluster/kube/testing/borrow-api-server
 import { conclude } from '../checks.ts'
 import type { ScenarioContext } from '../context.ts'
 import { conduct, OUTAGE, startRun, take } from './testing/cordon-as-outage.ts'
+import { discardVolume } from '../volumes/discard-volume.ts'
 
 const { faultLook } = BUDGETS
 let api: TestApiServer
@@ -91,6 +92,24 @@ test("a fault that the scenario's own heal of another has ended is no obstacle",
   })
   expect(outcome).toBe('pass')
 })
+
+test.for([
+  ['db-0', /^pass$/],
+  ['db-1', ENDED],
+] as const)(
+  'a fault of db-0 that ends as the scenario discards %s gives %s',
+  async ([name, wanted]) => {
+    const outcome = await outcomeOf(async (context) => {
+      const plan = async () => ({ subject: 'a1', text: '', touches: ['pod/db-0'] })
+      await take(context, 'a1', { ...CORDON, endsWithItsPod: true, plan })
+      const deployment = { workload: { namespace: 'default' }, requireOwned: () => undefined }
+      const placement = { uid: 'old', volumes: [] }
+      await discardVolume(Object.create({ context, deployment, name, placement }))
+      await setCordon(false)
+    })
+    expect(outcome).toMatch(wanted)
+  },
+)
 
 test("a fault that can't be asked gives no pass, and is healed", async () => {
   const endedEarly = () => Promise.reject(new Error('AWS is away.'))

@@ -58,8 +58,8 @@ export class LastingWatch {
     return this.#proof
   }
 
-  /** Call it before the scenario injects another fault, which may replace this one's pod. */
-  async beforeFault(other: FaultPlan): Promise<void> {
+  /** Call it before the scenario deletes a pod, or injects another fault that may replace one. */
+  async beforeFault(other: Pick<FaultPlan, 'touches'>): Promise<void> {
     const hitsItsPod = this.#sharedWith(other).some((one) => one.startsWith('pod/'))
     if (this.#fault.endsWithItsPod && hitsItsPod) await this.prove()
   }
@@ -119,7 +119,7 @@ export class LastingWatch {
     return this.#fault.endedEarly(...this.#asked)
   }
 
-  #sharedWith({ touches }: FaultPlan): string[] {
+  #sharedWith({ touches }: Pick<FaultPlan, 'touches'>): string[] {
     const [, plan] = this.#asked
     return touches.filter((one) => plan.touches.includes(one))
   }

@@ -13,6 +13,8 @@ export async function discardVolume(
   const volumes = new VolumeSet(context, namespace, placement.volumes)
   const now = await orAbsent(core.readNamespacedPod({ namespace, name }))
   const uid = now?.metadata?.uid ?? placement.uid
+  const touches = [`pod/${name}`]
+  await Promise.all(context.faultState.caused.map(({ watch }) => watch.beforeFault({ touches })))
   await context.closeConnections(uid)
   const subject = `volume/${volumes.volumeIds.join(', ')}`
   await context.run.timeline.span('step', { subject, text: 'lose the volume' }, async () => {
