@@ -39,8 +39,17 @@ const withVariable = (image: string, name: string, value: string): Outline['cont
 })
 const etcd = (hosts: readonly string[]): Outline['container'] =>
   withVariable('etcd', 'ETCD_INITIAL_CLUSTER', hosts.map((one) => `n=http://${one}:2380`).join())
-const GALERA = withVariable('mariadb-galera', 'MARIADB_GALERA_CLUSTER_ADDRESS', 'gcomm://db')
-const GARBD = { image: 'mariadb-galera', command: ['garbd', '--address', 'gcomm://db'] }
+const GALERA = {
+  image: 'mariadb-galera',
+  env: [
+    { name: 'MARIADB_GALERA_CLUSTER_ADDRESS', value: 'gcomm://db' },
+    { name: 'MARIADB_GALERA_CLUSTER_NAME', value: 'db' },
+  ],
+}
+const GARBD = {
+  image: 'mariadb-galera',
+  command: ['garbd', '--address', 'gcomm://db', '--group', 'db'],
+}
 const kafka = (role: string): Outline['container'] =>
   withVariable('kafka', 'KAFKA_PROCESS_ROLES', role)
 

@@ -1,6 +1,17 @@
 import { describe, expect, test } from 'vitest'
 import { dataMounts } from '../../lib/discovery/survey/testing/objects.ts'
-import { bash, CLEAR, cql, env, job, ring, servers, survey, UNSURE } from './small-databases.ts'
+import {
+  bash,
+  CLEAR,
+  cql,
+  env,
+  job,
+  ring,
+  risksOf,
+  servers,
+  survey,
+  UNSURE,
+} from './small-databases.ts'
 import { ZONE_LABEL } from '../../lib/cluster/kube/volume-affinity.ts'
 
 const POD = { valueFrom: { fieldRef: { fieldPath: 'metadata.name' } } }
@@ -274,12 +285,44 @@ describe('one StatefulSet for each zone must make one cluster', () => {
     ['no wsrep_on', galera({ wsrep_on: '' }), UNSURE],
     ['no provider', galera({ wsrep_provider: '' }), UNSURE],
     ['another name', { ...galera(), env: env({ MARIADB_GALERA_CLUSTER_NAME: 'x' }) }, UNSURE],
-    ['an arbitrator', { command: ['garbd', '-a', PEERS] }, CLEAR],
-    ['an arbitrator in a script', bash(`exec garbd --address="${PEERS}"`), CLEAR],
-    ['an arbitrator of others', { command: ['garbd', '--address', 'gcomm://x'] }, UNSURE],
   ] as const)('Galera with %s in one zone', async ([, last, result]) => {
     const objects = inZones('team/mariadb-galera:11', (zone) => (zone === 'c' ? last : galera()))
     expect(await survey(objects)).toMatchObject({ result })
+  })
+
+  test.for([
+    [{ command: ['garbd', '-a', PEERS, '-g', 'shop'] }, CLEAR],
+    [{ command: ['garbd', PEERS, '--group', '$(NAME)'], env: env({ NAME: 'shop' }) }, CLEAR],
+    [bash(`name=shop; exec garbd --address="${PEERS}" --group="$name"`), CLEAR],
+    [{ command: ['garbd', '-a', 'gcomm://x', '-g', 'shop'] }, UNSURE],
+    [{ command: ['garbd', '-a', PEERS, '-g', 'other', '--name', 'shop'] }, UNSURE],
+    [{ command: ['garbd', '-a', PEERS] }, UNSURE],
+    [bash(`exec garbd -a ${PEERS} -g "$(cat /tmp/name)"`), UNSURE],
+  ] as const)('Galera with the arbitrator %j is %s', async ([last, result]) => {
+    const byVariable = { ...galera(), env: env({ MARIADB_GALERA_CLUSTER_NAME: 'shop' }) }
+    for (const server of [galera({ wsrep_cluster_name: 'shop' }), byVariable]) {
+      const objects = inZones('team/mariadb-galera:11', (zone) => (zone === 'c' ? last : server))
+      expect(await survey(objects)).toMatchObject({ result })
+    }
+  })
+
+  test.for(['shop', 'other'])(
+    'an arbitrator for %s beside servers with two names',
+    async (name) => {
+      const variables = env({ MARIADB_GALERA_CLUSTER_NAME: 'other' })
+      const server = { ...galera({ wsrep_cluster_name: 'shop' }), env: variables }
+      const last = { command: ['garbd', '-a', PEERS, '-g', name] }
+      const objects = inZones('team/mariadb-galera:11', (zone) => (zone === 'c' ? last : server))
+      expect(await survey(objects)).toMatchObject({ doubt: expect.stringContaining('db-c-0') })
+    },
+  )
+
+  test.for([0, 1])('a StatefulSet with %i pods that founds the cluster', async (replicas) => {
+    const [, founder] = inZones('mariadb:11.8', () => galera({ wsrep_new_cluster: 'ON' }))
+    const spec = Object.assign({}, founder?.['spec'], { replicas })
+    const first = { ...founder, metadata: { name: 'db-first' }, spec }
+    const risks = await risksOf([...inZones('mariadb:11.8', () => galera()), first])
+    expect(risks.includes('founds-second-cluster')).toBe(replicas > 0)
   })
 
   test.for([

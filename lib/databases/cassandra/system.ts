@@ -193,23 +193,19 @@ function otherSeeds(config: Configuration): Fact<string>[] {
   return seedLists(config).filter(({ value }) => !ITSELF.test(value))
 }
 
-/** With these values, a node owns no data until somebody runs `nodetool join`. */
-const STAYS_OUTSIDE = { join_ring: false, write_survey: true }
+/**
+ * The harmless values of options that keep a node out of the ring. With the first two, it waits for
+ * `nodetool join`. With the last, it refuses to start once it has data.
+ */
+const HARMLESS = { join_ring: /^true\b/i, write_survey: /^false\b/i, replace_address: /^$/ }
 
 function doubtAboutRing(config: Configuration): string | undefined {
-  const settings = config.settings(CASSANDRA)
-  const [name] =
-    Object.entries(STAYS_OUTSIDE).find(([option, outside]) =>
-      [option, `cassandra.${option}`].some(
-        (one) =>
-          settings.booleans(one).some(({ value }) => value === outside) ||
-          settings.doubtAbout(one) !== undefined,
-      ),
-    ) ?? []
-  return (
-    name &&
-    `The option ${name} may keep its nodes out of the ring, so that they serve no data. Remove it, or let a run tell.`
-  )
+  for (const [name, harmless] of Object.entries(HARMLESS)) {
+    const all = [name, `cassandra.${name}`].flatMap((as) => config.settings(CASSANDRA).resolved(as))
+    if (all.some(({ value }) => !harmless.test(value)))
+      return `The option ${name} may keep its nodes out of the ring, so that they serve no data. Remove it, or let a run tell.`
+  }
+  return undefined
 }
 
 function hasSnitch(config: Configuration, name: RegExp): Fact<true> | undefined {

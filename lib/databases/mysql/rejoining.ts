@@ -26,7 +26,8 @@ const SHARED_IN_GROUP = [
   'group_replication_single_primary_mode',
   'lower_case_table_names',
 ]
-const SHARED_IN_GALERA = ['wsrep_cluster_name', 'galera_cluster_name', 'wsrep_on', 'wsrep_provider']
+const CLUSTER_NAME = ['wsrep_cluster_name', 'galera_cluster_name']
+const GARBD = { programs: /^garbd$/ }
 const PEERS = { clientPort: mysqlFacts.port, fewest: 2 } as const
 
 export function doubtAboutGroup(group: Layout, around: Surroundings): string | undefined {
@@ -56,6 +57,14 @@ export function doubtAboutGalera(cluster: Layout, around: Surroundings): string 
   if (askEach(cluster, around, foundsAtFirst).filter(Boolean).length > 1)
     return 'With empty disks, several pods each start a cluster of their own. To settle it, let only one use --wsrep-new-cluster.'
   const servers = cluster.parts.filter((part) => !arbitratorFlags(around.configOf(part))[0])
+  const names = CLUSTER_NAME.flatMap((as) => cluster.config.settings(MYSQLD).resolved(as))
+  const arbitrators = cluster.parts.filter((part) => !servers.includes(part))
+  const stranger = ofMembers(arbitrators, around, GARBD).find(([, one]) => {
+    const group = one.only('group') ?? one.only('g')
+    return names.length === 0 || names.some(({ value }) => value !== group?.value)
+  })
+  if (stranger)
+    return `Nothing shows that the arbitrator ${stranger[0]} joins this cluster. To settle it, set wsrep_cluster_name for the servers, and give garbd the same name with --group.`
   const [members, setting] = [ofMembers(servers, around, MYSQLD), 'wsrep_cluster_address']
   const listsOf = (config: Configuration): Fact<string>[] =>
     [
@@ -67,7 +76,7 @@ export function doubtAboutGalera(cluster: Layout, around: Surroundings): string 
       .filter(({ value }) => !/^(gcomm:\/\/)?$/.test(value))
   return (
     doubtAboutPeers(cluster, around, { ...PEERS, setting, listsOf }) ??
-    doubtAboutShared(members, SHARED_IN_GALERA) ??
+    doubtAboutShared(members, [...CLUSTER_NAME, 'wsrep_on', 'wsrep_provider']) ??
     doubtAboutOwn(members, ['wsrep_node_address'])
   )
 }

@@ -78,13 +78,13 @@ const pods = (spec: object, labels: Record<string, string> = ALL.matchLabels) =>
 })
 const servers = (count: number, ...given: Parameters<typeof pods>) =>
   manifest('db', 'mariadb-galera', count, {
-    env: { MARIADB_GALERA_CLUSTER_ADDRESS: 'gcomm://db' },
+    env: { MARIADB_GALERA_CLUSTER_ADDRESS: 'gcomm://db', MARIADB_GALERA_CLUSTER_NAME: 'db' },
     ...pods(...given),
   })
 const arbiters = (count: number, ...given: Parameters<typeof pods>) =>
   manifest('db-garbd', 'mariadb-galera', count, {
     kind: 'Deployment',
-    container: { command: ['garbd', '--address', 'gcomm://db'] },
+    container: { command: ['garbd', '--address', 'gcomm://db', '--group', 'db'] },
     ...pods(...given),
   })
 const job = (parallelism: number) =>
