@@ -44,6 +44,7 @@ test.for(Object.entries(waits))(
     const context = {
       run: { cluster, target: {}, timeline },
       control: { evidence: () => undefined },
+      faultState: { caused: [] },
       closeConnections: () => undefined,
       change: (_deployment: object, _action: string, change: (to: object) => unknown) =>
         change(cluster),
