@@ -25,12 +25,15 @@ export function doubtAboutPeers(
   const isMisspelt = (text: string): boolean =>
     LACKS_COMMA.test(text) || text.split(/\D/).includes(`${clientPort}`)
   // A list of all peers has the names by which they call each other.
-  const all = listsOf(database.config).flatMap((list) => valuesOf(list, database.config))
-  const nameless = database.members.find((member) =>
-    all
-      .filter((text) => fewest > 1 && namesIn(text).some(([first]) => first === member.name))
-      .some((text) => !membersIn(text, database, around).has(member)),
-  )
+  const ofAll = fewest > 1 ? listsOf(database.config) : []
+  const unresolved = ofAll
+    .flatMap((list) => valuesOf(list, database.config))
+    .flatMap((text) => {
+      const listed = new Set(namesIn(text).map(([first]) => first))
+      const found = membersIn(text, database, around)
+      return database.members.filter((member) => listed.has(member.name) && !found.has(member))
+    })
+  const nameless = database.members.find((member) => unresolved.includes(member))
   if (nameless)
     return `Nothing shows that the name of ${nameless.name} in ${setting} resolves. To settle it, write POD.SERVICE, where SERVICE is the StatefulSet's serviceName and a headless Service that selects the pod.`
   const named = database.parts.flatMap((part) => {

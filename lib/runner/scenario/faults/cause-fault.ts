@@ -16,7 +16,7 @@ import { printAs } from '../../worker/details/printed-form.ts'
 import type { ClusterSnapshot } from '../../../cluster/kube/snapshot.ts'
 import { declarationOf } from '../../../base/model/built-in-faults.ts'
 import type { SeenFault } from './fault-state.ts'
-import { LastingWatch } from './lasting-watch.ts'
+import { LastingWatch, proveBefore } from './lasting-watch.ts'
 
 /**
  * Causes a fault for a scenario, which must have declared it, and checks that it took effect.
@@ -58,7 +58,7 @@ export async function causeFault<Params, Plan extends FaultPlan, Effect extends 
     await announced.prepare(plan, context.databaseNamespace)
     await run.timeline.span('step', { text }, () => guards.clear(plan, watch))
     const { faultState } = context
-    await Promise.all(faultState.caused.map((earlier) => earlier.watch.beforeFault(plan)))
+    await proveBefore(faultState.caused, plan)
     // Somebody may be repairing the cluster, and the scenario can't pass any more.
     if (faultState.endedEarly !== undefined) throw new InconclusiveError(faultState.endedEarly)
     context.hasCausedFault = true

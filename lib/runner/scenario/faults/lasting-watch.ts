@@ -129,3 +129,11 @@ export class LastingWatch {
     return `the fault ${titleOf(this.#fault)} of ${subject.replaceAll('/', ' ')}`
   }
 }
+
+/** Proves those of the faults that would end with a pod which the scenario is about to touch. */
+export async function proveBefore(
+  faults: readonly { readonly watch: LastingWatch }[],
+  next: Pick<FaultPlan, 'touches'>,
+): Promise<void> {
+  await Promise.all(faults.map(({ watch }) => watch.beforeFault(next)))
+}

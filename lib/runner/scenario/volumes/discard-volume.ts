@@ -1,5 +1,6 @@
 import { orAbsent } from '../../../cluster/kube/client/cluster.ts'
 import { until } from '../../../base/std/poll.ts'
+import { proveBefore } from '../faults/lasting-watch.ts'
 import type { PodHandle } from '../pods/pod-handle.ts'
 import { VolumeSet } from './volume-set.ts'
 
@@ -13,8 +14,7 @@ export async function discardVolume(
   const volumes = new VolumeSet(context, namespace, placement.volumes)
   const now = await orAbsent(core.readNamespacedPod({ namespace, name }))
   const uid = now?.metadata?.uid ?? placement.uid
-  const touches = [`pod/${name}`]
-  await Promise.all(context.faultState.caused.map(({ watch }) => watch.beforeFault({ touches })))
+  await proveBefore(context.faultState.caused, { touches: [`pod/${name}`] })
   await context.closeConnections(uid)
   const subject = `volume/${volumes.volumeIds.join(', ')}`
   await context.run.timeline.span('step', { subject, text: 'lose the volume' }, async () => {
