@@ -14,6 +14,7 @@ import {
   titleOf,
 } from './fault.ts'
 import { withOptions } from '../base/model/call-options.ts'
+import type { FaultEventData } from '../base/model/fault-events.ts'
 
 /**
  * The nodes that a fault has closed. The scheduler must give this reason for them, and for no
@@ -74,25 +75,19 @@ export async function cause<Params, Plan extends FaultPlan, Effect extends Fault
 ): Promise<ActiveFault<Plan, Effect>> {
   const plan = await fault.plan(context, params)
   const { subject, text, touches } = plan
-  const tell = (step: string, said: string, data: Readonly<Record<string, unknown>> = {}): void =>
-    context.events.emit({
-      kind: `fault.${step}`,
-      subject,
-      text: said,
-      data: { ...namesOf(fault), ...data },
-    })
+  const tell = tellerOf(fault, context, subject)
   let [hasBegun, isInjected] = [false, false]
   const sending = (): void => {
     if (hasBegun) return
     hasBegun = true
     begin?.()
     // Reports count from this event.
-    tell('planned', text, { touches })
+    tell('fault.planned', text, { touches })
   }
   const accepted = (leavesUndo: boolean): void => {
     if (isInjected) return
     isInjected = true
-    tell('injected', text, { changes: leavesUndo ? 1 : 0 })
+    tell('fault.injected', text, { changes: leavesUndo ? 1 : 0 })
   }
   const injecting = withListener(context, { sending, accepted })
   const effect = await through(plan, () => fault.inject(injecting, plan))
@@ -109,10 +104,10 @@ export async function cause<Params, Plan extends FaultPlan, Effect extends Fault
       ...(fault.hint === undefined ? {} : { hint: fault.hint }),
     })
   }
-  tell('observed', observation.text, observation.data)
+  tell('fault.observed', observation.text, observation.data)
   const recovered = async (): Promise<void> => {
     await fault.recovered(context, plan, effect)
-    tell('recovered', `What ${titleOf(fault)} took away is back.`)
+    tell('fault.recovered', `What ${titleOf(fault)} took away is back.`, {})
   }
   const heal: ActiveFault['heal'] = async ({ waits = true } = {}) => {
     await undoFault(fault, context, plan, effect)
@@ -134,19 +129,21 @@ export async function undoFault(
 ): Promise<void> {
   await context.takeBack(changes)
   await fault.revert?.()
-  context.events.emit({
-    kind: 'fault.healed',
-    subject,
-    text: `What ${titleOf(fault)} changed is taken back.`,
-    data: namesOf(fault),
-  })
+  const tell = tellerOf(fault, context, subject)
+  tell('fault.healed', `What ${titleOf(fault)} changed is taken back.`, {})
 }
 
-function namesOf({
-  name,
-  customName,
-}: Pick<AnyFault, 'name' | 'customName'>): Record<string, string> {
-  return { fault: name, ...(customName !== undefined && { customName }) }
+function tellerOf(
+  { name, customName }: Pick<AnyFault, 'name' | 'customName'>,
+  { events }: FaultContext,
+  subject: string,
+): <Kind extends keyof FaultEventData>(
+  kind: Kind,
+  text: string,
+  data: FaultEventData[Kind],
+) => void {
+  const names = { fault: name, ...(customName !== undefined && { customName }) }
+  return (kind, text, data) => events.emit({ kind, subject, text, data: { ...names, ...data } })
 }
 
 function reasonsFor(

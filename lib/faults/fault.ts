@@ -22,7 +22,7 @@ export interface FaultContext extends PodRules {
   readonly scope?: Scope
   /** The only pods that a fault may pick. If absent, all of the namespace. */
   readonly pods?: PodSet
-  /** For how long the user wants faults to last: `--hold`. */
+  /** For how long the user wants faults to last: `--hold` or `holdSeconds`. */
   readonly holdMs?: number | undefined
   /** Replaces the time after which programs on nodes and experiments end by themselves; for tests. */
   readonly limitMinutes?: number | undefined
@@ -141,8 +141,6 @@ export interface Fault<Params, Plan extends FaultPlan, Effect extends FaultEffec
    * its node shuts down in an orderly way.
    */
   readonly evicts?: 'all' | 'database'
-  /** Set if nothing can take it back. It then acts until its heal has seen everything return. */
-  readonly endsByItself?: true
   /** Set if it ends when its pod is replaced, so that a scenario's next fault on that pod may end it. */
   readonly endsWithItsPod?: true
   /** Set if it needs privileged pods also on a target with EC2. */

@@ -20,7 +20,6 @@ import { cannotEndEarly } from './ended-early.ts'
 export const killProcess: Fault<ProcessParams, ProcessPlan> = {
   ...SIGNALLED,
   name: 'kill-process',
-  endsByItself: true,
   does: 'kills the database in a pod that the run made',
   plan: (view, params) => planProcess(view, 'Kill', params),
   inject: async (context, plan) => {

@@ -13,7 +13,6 @@ export const rebootInstance: Fault<InstanceParams, InstancePlan> = {
   hits: 'nodes',
   evicts: 'all',
   reach: 'zone',
-  endsByItself: true,
   needs: ['ec2'],
   calls: [['ec2', 'RebootInstances', 'instances']],
   closesNodesBy: 'taint',

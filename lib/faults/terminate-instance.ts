@@ -55,7 +55,6 @@ export const terminateInstance: Fault<TerminationParams, TerminationPlan, Termin
   hits: 'nodes',
   evicts: 'all',
   reach: 'node',
-  endsByItself: true,
   needs: ['ec2'],
   calls: [
     ['ec2', 'TerminateInstances', 'instances'],

@@ -56,9 +56,19 @@ test('each declared fault has a row, and only the other zones count for its stop
     {
       text: 'The run injected 1 of 3 faults. Downtime is that of the clients in the other zones.',
       rows: [
-        { cells: ['zone-outage', 'us-east-1a', '3 of 4,812', '7.0 s', '7.0 s', '6 min 11 s'] },
-        { cells: ['detach-volume', 'not injected', '-', '-', '-', '-'] },
-        { cells: ['terminate-instance', 'skipped', '-', '-', '-', '-'] },
+        {
+          cells: [
+            'zone-outage',
+            'us-east-1a',
+            '5 min 32 s',
+            '3 of 4,812',
+            '7.0 s',
+            '7.0 s',
+            '6 min 11 s',
+          ],
+        },
+        { cells: ['detach-volume', 'not injected', '-', '-', '-', '-', '-'] },
+        { cells: ['terminate-instance', 'skipped', '-', '-', '-', '-', '-'] },
       ],
       findings: [
         { title: 'Until the pods were back' },

@@ -37,6 +37,7 @@ function faultsView(rows: readonly FaultSummaryRow[], lowerRate: string | undefi
       ...(isAmbiguous ? ['scenario'] : []),
       'fault',
       'zone',
+      'lasted',
       'writes lost',
       ...DOWNTIME_COLUMNS,
       'pods back after',
@@ -71,12 +72,13 @@ function countText(rows: readonly FaultSummaryRow[]): string {
 }
 
 function figuresOf(row: FaultSummaryRow): string[] {
-  const { zones, writes, writeDowntime, readDowntime, wholeAfterMs } = row
+  const { zones, lastedMs, writes, writeDowntime, readDowntime, wholeAfterMs } = row
   if (!row.isInjected)
-    return [row.outcome === 'skipped' ? 'skipped' : 'not injected', '-', '-', '-', '-']
+    return [row.outcome === 'skipped' ? 'skipped' : 'not injected', '-', '-', '-', '-', '-']
   const missing = row.hadClients ? 'not measured' : 'no clients'
   return [
     zones.join(', ') || '-',
+    lastedMs === undefined ? '-' : formatDuration(lastedMs),
     writes
       ? `${writes.lost.toLocaleString('en-US')} of ${writes.acknowledged.toLocaleString('en-US')}`
       : missing,

@@ -9,8 +9,8 @@ import {
 } from '../base/model/fault-numbers.ts'
 import type { TimelineEvent } from '../base/model/timeline.ts'
 import { faultPicture, zoneOf } from './fault-picture.ts'
-import { faultStories, type Moment, type StoryOf } from './fault-story.ts'
-import { injectedFaults } from './injected-faults.ts'
+import { faultStories, type FaultStory, type Moment, type StoryOf } from './fault-story.ts'
+import { injectedFaults, lengthSentences } from './injected-faults.ts'
 import { recoverySentences } from './recovery-text.ts'
 import { recoveryTime } from './recovery-time.ts'
 import { zoneMap } from './zone-map.ts'
@@ -62,13 +62,10 @@ export function faultNumbers(
     const rtoMs = Math.max(...rtos)
     // A checker judges a whole history, so its result belongs to the last fault before it.
     const rpo = story === counted ? recoveryPoint(clients, fromMs) : undefined
-    const told = events.filter(
-      ({ scenario, atMs }) => scenario === of.scenario && atMs >= fromMs && atMs <= untilMs,
-    )
-    const lostZones = lostZonesIn(told)
+    const lostZones = lostZonesIn(story)
     const picture = faultPicture(events, of, story, clients.zones, clients.application)
     const injected = injectedFaults(
-      told.filter(({ atMs }) => atMs < nextMs),
+      story,
       (subject) =>
         zoneOf(subject, of).zone ??
         picture.lanes.find((lane) => lane.subject === subject && lane.zone)?.zone,
@@ -93,11 +90,12 @@ export function faultNumbers(
   })
 }
 
-function lostZonesIn(events: readonly TimelineEvent[]): string[] {
-  return events
-    .filter(({ kind }) => kind === 'fault.observed')
-    .filter(({ data }) => data?.['fault'] === 'zone-outage' || data?.['fault'] === 'zone-partition')
-    .map(({ subject = '' }) => subject.slice('zone/'.length))
+function lostZonesIn({ faults }: FaultStory): string[] {
+  return faults
+    .filter(
+      ({ name, observed }) => observed && (name === 'zone-outage' || name === 'zone-partition'),
+    )
+    .map(({ subject }) => subject.slice('zone/'.length))
 }
 
 function recoveryPoint(
@@ -196,11 +194,12 @@ const MILESTONES: readonly FaultPhaseName[] = [
 
 /** A fault in one line: what it lost, how the clients were served, and what happened when. */
 export function numbersLine(numbers: FaultNumbers): string {
-  const { phases, zones, application = [], rpo, recovery } = numbers
+  const { phases, zones, application = [], rpo, recovery, injected = [] } = numbers
   return [
     ...lossSentences(rpo),
     ...zonesSentences('Clients', zones),
     ...zonesSentences("The application's clients", application),
+    ...lengthSentences(injected),
     courseText(phases),
     ...recoverySentences(recovery),
   ].join(' ')

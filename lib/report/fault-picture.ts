@@ -118,16 +118,12 @@ function servedOver(
  * unless the scenario ended before all was well. Its effects are in the lanes of nodes and pods.
  */
 function faultLanes(
-  { moments, steadyAtMs, cleanUp }: FaultStory,
+  { faults, steadyAtMs, cleanUp }: FaultStory,
   fromMs: number,
   of: StoryOf,
   things: readonly Lane[],
 ): Lane[] {
-  const injected = moments.filter(({ phase }) => phase === 'fault-injected')
-  const lanes = injected.flatMap(({ subject = '', atMs, evidence }): Lane[] => {
-    const healed = moments.find(
-      (later) => later.phase === 'fault-healed' && later.subject === subject && later.atMs >= atMs,
-    )
+  const lanes = faults.flatMap(({ subject, beganAtMs: atMs, injected, healed }): Lane[] => {
     if (!healed && steadyAtMs !== undefined) return []
     const states: Change[] = [
       { atMs: fromMs, state: 'ready' },
@@ -136,7 +132,9 @@ function faultLanes(
     const healedMs = healed?.atMs ?? cleanUp?.undoneAtMs.get(subject) ?? cleanUp?.untilMs
     if (healedMs !== undefined) states.push({ atMs: healedMs, state: 'ready' })
     const { zone } = things.find((thing) => thing.subject === subject) ?? zoneOf(subject, of)
-    return [{ subject, ...(zone !== undefined && { zone }), fault: evidence, states }]
+    return [
+      { subject, ...(zone !== undefined && { zone }), fault: injected.text ?? subject, states },
+    ]
   })
   const whole = (of.zones ?? []).filter(({ name }) =>
     lanes.every(({ subject }) => subject !== `zone/${name}`),

@@ -1,6 +1,12 @@
 import type { FaultPhaseName } from '../base/model/fault-numbers.ts'
 import type { Zone } from '../base/model/target.ts'
 import { concerns, type TimelineEvent } from '../base/model/timeline.ts'
+import {
+  faultsOf,
+  isInjection,
+  type LoggedEvent,
+  type LoggedFault,
+} from '../base/model/fault-events.ts'
 
 /** The scenario that a story is about. */
 export interface StoryOf {
@@ -39,11 +45,11 @@ export interface FaultStory {
     /** When it had undone each fault, by the fault's subject. It goes on to remove the clients. */
     readonly undoneAtMs: ReadonlyMap<string, number>
   }
+  /** The faults that began in it, without the heals of the clean-up. */
+  readonly faults: readonly LoggedFault[]
   /** By their time. */
   readonly moments: readonly Moment[]
 }
-
-const MENDED = ['fault.healed', 'fault.recovered', 'clients.recovered']
 
 /**
  * The effects of a scenario's faults on nodes, pods and volumes, according to the timeline. A new
@@ -59,13 +65,18 @@ export function faultStories(events: readonly TimelineEvent[], of: StoryOf): Fau
   const ordered = events
     .filter((event) => concerns(event, of.scenario))
     .toSorted((a, b) => a.atMs - b.atMs)
-  const own = withoutHealsOfCleanUp(ordered.filter(({ scenario }) => scenario === of.scenario))
-  const starts = storyStarts(own)
+  const own = ordered.filter(({ scenario }) => scenario === of.scenario)
+  // No client and no check sees the clean-up's heals, so they begin no recovery.
+  const cleanUpMs = own.find(isEdgeOfCleanUp)?.atMs ?? Infinity
+  const all = faultsOf(own.filter((event) => event.atMs < cleanUpMs || isInjection(event)))
+  const marks = own.filter(({ kind }) => kind === 'clients.recovered')
+  const starts = storyStarts(all, marks)
   return starts.map((startedAtMs, index): FaultStory => {
     const untilMs = starts[index + 1] ?? of.endedAtMs
-    const inTime = ({ atMs }: TimelineEvent): boolean =>
+    const inTime = ({ atMs }: LoggedEvent): boolean =>
       atMs >= startedAtMs && (starts[index + 1] === undefined ? atMs <= untilMs : atMs < untilMs)
     const told = own.filter(inTime)
+    const faults = all.filter(({ injected }) => inTime(injected))
     const cluster = ordered.filter(
       (event) => event.source === 'kubernetes' && event.scenario === undefined && inTime(event),
     )
@@ -77,27 +88,28 @@ export function faultStories(events: readonly TimelineEvent[], of: StoryOf): Fau
       ownPodsIn(own),
     )
     const moments = [
-      ...harnessMoments(told, startedAtMs),
+      ...harnessMoments(faults, told),
       ...nodeMoments(cluster, before),
       ...pods,
       ...volumeMoments(cluster, before),
       ...(pods.length > 0 ? rejoined(told) : []),
     ]
-    const recovered = told.findLast(({ kind }) => /^(fault|clients)\.recovered$/.test(kind))
-    const steady = steadyState(moments, recovered)
+    const returns = [...marks, ...all.flatMap(({ recovered }) => recovered ?? [])].filter(inTime)
+    const steady = steadyState(moments, returns.toSorted((a, b) => a.atMs - b.atMs).at(-1))
     if (steady) moments.push(steady)
     const [begin, end] = told.filter(isEdgeOfCleanUp)
     const cleanUp = begin &&
       end?.data?.['ok'] === true && {
         fromMs: begin.atMs,
         untilMs: end.atMs,
-        undoneAtMs: undoneBy(begin, told),
+        undoneAtMs: undoneBy(begin, faults, told),
       }
     return {
       startedAtMs,
       untilMs,
       ...(steady === undefined ? {} : { steadyAtMs: steady.atMs }),
       ...(cleanUp && { cleanUp }),
+      faults,
       moments: moments.toSorted((a, b) => a.atMs - b.atMs),
     }
   })
@@ -107,19 +119,16 @@ function isEdgeOfCleanUp({ kind, subject }: TimelineEvent): boolean {
   return /^heal\.(begin|end)$/.test(kind) && subject === undefined
 }
 
-/** No client and no check sees these heals, so they begin no recovery. `cleanUp` has their times. */
-function withoutHealsOfCleanUp(own: readonly TimelineEvent[]): TimelineEvent[] {
-  const fromMs = own.find(isEdgeOfCleanUp)?.atMs ?? Infinity
-  return own.filter(({ kind, atMs }) => kind !== 'fault.healed' || atMs < fromMs)
-}
-
 /** For each fault, the end of the clean-up's last undo of something that the fault has touched. */
-function undoneBy(cleanUp: TimelineEvent, told: readonly TimelineEvent[]): Map<string, number> {
+function undoneBy(
+  cleanUp: TimelineEvent,
+  faults: readonly LoggedFault[],
+  told: readonly TimelineEvent[],
+): Map<string, number> {
   const undos = told.filter(({ kind, atMs }) => kind === 'undo.end' && atMs >= cleanUp.atMs)
-  const faults = told.filter(({ kind }) => kind === 'fault.planned')
   return new Map(
-    faults.flatMap(({ subject = '', data }): [string, number][] => {
-      const touched: unknown[] = [subject, data?.['touches']].flat()
+    faults.flatMap(({ subject, touches = [] }): [string, number][] => {
+      const touched = [subject, ...touches]
       const last = undos.findLast((undo) => undo.subject && touched.includes(undo.subject))
       return last ? [[subject, last.atMs]] : []
     }),
@@ -136,7 +145,7 @@ function finishedPods(events: readonly TimelineEvent[]): Set<unknown> {
 }
 
 /** The moment when a check saw that everything is back, or a later return. */
-function steadyState(moments: readonly Moment[], recovered?: TimelineEvent): Moment | undefined {
+function steadyState(moments: readonly Moment[], recovered?: LoggedEvent): Moment | undefined {
   const of = (...phases: readonly FaultPhaseName[]): Set<string> =>
     new Set(moments.flatMap(({ phase, subject = '' }) => (phases.includes(phase) ? subject : [])))
   const podsLost = of('container-ended', 'pod-terminating', 'pod-deleted', 'pod-not-ready')
@@ -158,66 +167,38 @@ function steadyState(moments: readonly Moment[], recovered?: TimelineEvent): Mom
 }
 
 /** Times at which something broke while no earlier fault was still to be repaired. */
-function storyStarts(own: readonly TimelineEvent[]): number[] {
-  const starts: number[] = []
-  const open = new Set<string>()
-  let mended = true
-  for (const [index, event] of own.entries()) {
-    const subject = event.subject ?? ''
-    if (event.kind === 'fault.injected') {
-      if (mended) starts.push(injectionBegan(own.slice(0, index), event))
-      mended = false
-      const isHealed = own
-        .slice(index)
-        .some((later) => later.kind === 'fault.healed' && later.subject === event.subject)
-      if (isHealed) open.add(subject)
-    }
-    if (!MENDED.includes(event.kind)) continue
-    if (event.kind === 'clients.recovered') open.clear()
-    else open.delete(subject)
-    mended = open.size === 0
-  }
-  return starts
+function storyStarts(faults: readonly LoggedFault[], marks: readonly LoggedEvent[]): number[] {
+  const mends = faults.flatMap(({ healed, recovered }) => [healed ?? [], recovered ?? []].flat())
+  // A fault that nobody heals, such as a deletion, is over with the heal of any other.
+  const isOverBy = ({ injected, healed }: LoggedFault, untilMs: number): boolean =>
+    [...marks, ...(healed ? [healed] : mends)].some(
+      ({ atMs }) => atMs >= injected.atMs && atMs <= untilMs,
+    )
+  return faults
+    .filter(({ injected }, at) => faults.slice(0, at).every((one) => isOverBy(one, injected.atMs)))
+    .map(({ beganAtMs }) => beganAtMs)
 }
 
-/**
- * The begin of an injection. The call that injects has effects before it returns, so a fault begins
- * just before that call.
- */
-function injectionBegan(before: readonly TimelineEvent[], injected: TimelineEvent): number {
-  const about = before.findLast(
-    ({ kind, subject }) => kind.startsWith('fault.') && subject === injected.subject,
-  )
-  const isBegin = about?.kind === 'fault.planned' || about?.kind === 'fault.begin'
-  return isBegin ? about.atMs : injected.atMs
-}
-
-function harnessMoments(told: readonly TimelineEvent[], startedAtMs: number): Moment[] {
-  const injected = told.filter(({ kind }) => kind === 'fault.injected')
-  const moments = injected.map((event, index): Moment => {
-    const began = told.slice(0, told.indexOf(event))
-    return {
-      ...moment('fault-injected', event),
-      atMs: index === 0 ? startedAtMs : injectionBegan(began, event),
-    }
-  })
-  const healed = told.filter(({ kind }) => kind === 'fault.healed')
-  const [firstHealed] = healed
-  const lastInjectedMs = injected.at(-1)?.atMs ?? startedAtMs
+function harnessMoments(faults: readonly LoggedFault[], told: readonly LoggedEvent[]): Moment[] {
+  const healed = faults.flatMap((fault) => fault.healed ?? [])
+  const lastInjectedMs = faults.at(-1)?.injected.atMs ?? 0
+  const firstHealedMs = healed.length > 0 ? Math.min(...healed.map(({ atMs }) => atMs)) : -Infinity
   const begun = told.find(
     ({ kind, atMs }) =>
-      /^(heal|undo)\.begin$/.test(kind) &&
-      atMs > lastInjectedMs &&
-      atMs <= (firstHealed?.atMs ?? Number.NEGATIVE_INFINITY),
+      /^(heal|undo)\.begin$/.test(kind) && atMs > lastInjectedMs && atMs <= firstHealedMs,
   )
-  if (begun) moments.push(moment('heal-begun', begun))
-  moments.push(...healed.map((event) => moment('fault-healed', event)))
-  return moments
+  return [
+    ...faults.map(({ injected, beganAtMs }) =>
+      moment('fault-injected', { ...injected, atMs: beganAtMs }),
+    ),
+    ...(begun ? [moment('heal-begun', begun)] : []),
+    ...healed.map((event) => moment('fault-healed', event)),
+  ]
 }
 
 /** The end of the first successful wait for the whole ring after the last injection. */
 function rejoined(told: readonly TimelineEvent[]): Moment[] {
-  const lastInjected = told.findLastIndex(({ kind }) => kind === 'fault.injected')
+  const lastInjected = told.findLastIndex(isInjection)
   const met = told
     .slice(lastInjected)
     .find(
@@ -338,11 +319,11 @@ function first(events: readonly TimelineEvent[], kind: string, phase: FaultPhase
   return found ? [moment(phase, found)] : []
 }
 
-function moment(phase: FaultPhaseName, event: TimelineEvent): Moment {
+function moment(phase: FaultPhaseName, event: LoggedEvent): Moment {
   const { atMs, subject } = event
   return { phase, atMs, ...(subject === undefined ? {} : { subject }), evidence: textOf(event) }
 }
 
-function textOf({ text, subject, kind }: TimelineEvent): string {
+function textOf({ text, subject, kind }: LoggedEvent): string {
   return text ?? subject ?? kind
 }

@@ -1,6 +1,7 @@
 import { type Downtime, downtimeOf, type FaultNumbers } from '../base/model/fault-numbers.ts'
 import type { RecoveryTime } from '../base/model/recovery-time.ts'
 import type { ScenarioOutcome, ScenarioResult } from '../base/model/scenario.ts'
+import { lastsUntilHealed } from '../base/model/built-in-faults.ts'
 
 /** One fault of a run, as `faultSummary` in `report.json` has it. What was not measured is absent. */
 export interface FaultSummaryRow {
@@ -16,6 +17,8 @@ export interface FaultSummaryRow {
   /** Why the scenario was skipped. */
   readonly skippedBecause?: string
   readonly zones: readonly string[]
+  /** How long it lasted. Of faults that overlapped, the longest one that waited for its heal counts. */
+  readonly lastedMs?: number
   readonly hadClients: boolean
   readonly writes?: { readonly lost: number; readonly acknowledged: number }
   /** The longest downtime of writes, and that of reads, among the clients in the other zones. */
@@ -58,6 +61,8 @@ function measured(numbers: FaultNumbers): Omit<FaultSummaryRow, 'scenario' | 'ou
   const others = numbers.zones.filter(({ zone }) => !hit.includes(zone))
   const [writeDowntime, readDowntime] = [downtimeOf(others, 'writes'), downtimeOf(others, 'reads')]
   const stops = others.flatMap(({ outages }) => (outages ? [outages.writes, outages.reads] : []))
+  const healed = injected.filter(({ name }) => lastsUntilHealed(name))
+  const lengths = (healed.length > 0 ? healed : injected).flatMap(({ lastedMs }) => lastedMs ?? [])
   const whole = phases.find(({ phase }) => phase === 'steady-state')
   const customNames = [...new Set(injected.flatMap(({ customName }) => customName ?? []))]
   return {
@@ -65,7 +70,8 @@ function measured(numbers: FaultNumbers): Omit<FaultSummaryRow, 'scenario' | 'ou
     ...(customNames.length > 0 && { customNames }),
     isInjected: true,
     zones: [...new Set(hit)],
-    hadClients: numbers.zones.length > 0,
+    ...(lengths.length > 0 && { lastedMs: Math.max(...lengths) }),
+    hadClients: numbers.zones.length > 0 || numbers.hasUnreadClients === true,
     ...(rpo && { writes: { lost: rpo.lost, acknowledged: rpo.acknowledged } }),
     ...(writeDowntime && { writeDowntime }),
     ...(readDowntime && { readDowntime }),

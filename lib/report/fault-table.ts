@@ -9,7 +9,7 @@ import {
   shareText,
   unmeasuredSentences,
 } from './fault-numbers.ts'
-import { shutdownSentences } from './injected-faults.ts'
+import { lengthSentences, shutdownSentences } from './injected-faults.ts'
 import { recoverySentences } from './recovery-text.ts'
 
 export const FAULT_COLUMNS = ['clients in', 'requests', 'served', ...DOWNTIME_COLUMNS] as const
@@ -44,6 +44,7 @@ export function faultTable(
       ...unmeasuredSentences({ zones, application }),
       ...lossSentences(rpo),
       ...shutdownSentences(injected),
+      ...lengthSentences(injected),
       courseText(phases),
       ...recoverySentences(recovery),
     ],

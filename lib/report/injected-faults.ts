@@ -5,47 +5,61 @@ import {
   type Shutdown,
   shutdownSchema,
 } from '../base/model/fault-numbers.ts'
-import { declarationOf } from '../base/model/built-in-faults.ts'
-import type { TimelineEvent } from '../base/model/timeline.ts'
+import { declarationOf, lastsUntilHealed } from '../base/model/built-in-faults.ts'
+import type { LoggedFault } from '../base/model/fault-events.ts'
+import { formatDuration } from '../base/std/text.ts'
+import type { FaultStory } from './fault-story.ts'
 import { listOf } from '../base/std/list-of.ts'
 
-/**
- * The injections of one story, each with its zones.
- *
- * @param told the scenario's events from the story's start to its end
- */
+type Story = Pick<FaultStory, 'faults' | 'moments' | 'cleanUp'>
+
+/** The injections of one story, each with its zones. */
 export function injectedFaults(
-  told: readonly TimelineEvent[],
+  story: Story,
   zoneOf: (subject: string) => Lane['zone'],
 ): InjectedFault[] {
-  return told.flatMap(({ kind, subject = '', data }, index) => {
-    const name = data?.['fault']
-    if (kind !== 'fault.injected' || typeof name !== 'string') return []
-    const plan = told
-      .slice(0, index)
-      .findLast((event) => event.kind === 'fault.planned' && event.subject === subject)
+  return story.faults.flatMap((fault) => {
+    const { name, customName, subject, touches, observed } = fault
+    if (name === undefined) return []
     const subjects = subject.split(', ')
-    const touched = [...subjects, ...[plan?.data?.['touches'] ?? []].flat().map(String)]
+    const touched = [...subjects, ...(touches ?? [])]
     // A power cut stops instances, and a freeze doesn't.
     const isFreeze =
-      name === 'zone-outage' && plan && !touched.some((one) => one.startsWith('instance/'))
+      name === 'zone-outage' && touches && !touched.some((one) => one.startsWith('instance/'))
     const zones = [...new Set(touched.flatMap((one) => zoneOf(one) ?? []))]
-    const observed = told
-      .slice(index)
-      .find((event) => event.kind === 'fault.observed' && event.subject === subject)
     const shutdown =
       name === 'terminate-instance' &&
       shutdownSchema.catch('unknown').parse(observed?.data?.['shutdown'])
-    const customName = data?.['customName']
+    const endMs = endOf(fault, story)
     return {
       name,
-      ...(typeof customName === 'string' && { customName }),
+      ...(customName !== undefined && { customName }),
       subjects,
       zones,
       ...(isFreeze && { isFreeze }),
       ...(shutdown && { shutdown }),
+      ...(endMs !== undefined && { lastedMs: Math.round(endMs - fault.beganAtMs) }),
     }
   })
+}
+
+/** A fault lasts until its heal begins. One that no heal can end lasts until its pods are Ready again. */
+function endOf(fault: LoggedFault, { moments, cleanUp }: Story): number | undefined {
+  const { name, subject, touches = [], beganAtMs, healing, healed, recovered } = fault
+  if (lastsUntilHealed(name)) return (healing ?? healed)?.atMs ?? cleanUp?.fromMs
+  const hit = new Set([subject, ...touches])
+  const back = moments.findLast(
+    (one) => one.phase === 'pod-ready' && one.atMs > beganAtMs && hit.has(one.subject ?? ''),
+  )
+  return (back ?? recovered)?.atMs
+}
+
+/** How long each fault lasted, as far as that is known. */
+export function lengthSentences(injected: readonly InjectedFault[]): string[] {
+  const parts = injected.flatMap(({ name, customName = name, lastedMs }) =>
+    lastedMs === undefined ? [] : `${customName} lasted ${formatDuration(lastedMs)}`,
+  )
+  return parts.length === 0 ? [] : [`The fault ${listOf([...new Set(parts)])}.`]
 }
 
 const SHUTDOWNS: Readonly<Record<Shutdown, string>> = {

@@ -21,7 +21,8 @@ export function isUnfinished({ errorClass }: Pick<ScenarioResult, 'errorClass'>)
  */
 export function missingResult(
   info: Pick<ScenarioInfo, 'id' | 'file' | 'title'> & {
-    readonly options: Pick<ScenarioInfo['options'], 'tags' | 'faults' | 'eachZone'>
+    readonly options: Pick<ScenarioInfo['options'], 'tags' | 'eachZone'> &
+      Pick<ScenarioResult, 'faults'>
   },
   allEvents: readonly TimelineEvent[],
   why: string,

@@ -16,6 +16,7 @@ import type { StoryOf } from './fault-story.ts'
 import { readTimeline } from './records.ts'
 import type { ServedOperation, ZoneOperations } from './zone-service.ts'
 import { readStoredJson, UnreadableError } from './stored-data.ts'
+import { faultsOf } from '../base/model/fault-events.ts'
 
 /**
  * The numbers of a scenario's faults, from the files of its run: the timeline, and the histories of
@@ -31,16 +32,22 @@ export async function readNumbers(
 ): Promise<FaultNumbers[]> {
   const events = readTimeline(join(dir, 'timeline.ndjson'))
   const own = events.filter(({ scenario }) => scenario === of.scenario)
-  if (!own.some(({ kind }) => kind === 'fault.injected')) return []
+  const [first] = faultsOf(own)
+  if (!first) return []
   const folder = join(dir, 'history', slug(of.scenario))
   const loads = await readLoads(own, folder, false)
   const applicationLoads = await readLoads(own, folder, true)
   const last = loads.at(-1) ?? applicationLoads.at(-1)
-  if (!last) return faultNumbers(events, of)
+  if (!last) {
+    const hasUnreadClients = own.some(({ kind }) => kind === 'clients.started')
+    return faultNumbers(events, of).map((one) =>
+      Object.assign(one, hasUnreadClients ? { hasUnreadClients } : {}),
+    )
+  }
   const counts = own.filter(({ kind }) => kind === LOSS_COUNTED)
   const total = counts.length > 0 ? sumOf(counts) : durabilityOf(evidence, last.startsAtMs)
   return faultNumbers(events, of, (atMs, nextMs) => {
-    const isFirst = !own.some((one) => one.kind === 'fault.injected' && one.atMs < atMs)
+    const isFirst = atMs <= first.beganAtMs
     const ofFault = counts.filter((one) => (isFirst || one.atMs >= atMs) && one.atMs < nextMs)
     const durability = total && ofFault.length > 0 ? sumOf(ofFault) : total
     const application = loadAt(applicationLoads, atMs)

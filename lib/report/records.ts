@@ -27,7 +27,11 @@ export const pastRunSchema = z.object({
         id: z.string(),
         file: z.string(),
         title: z.string(),
-        options: z.object({ tags: z.array(z.string()).default([]) }),
+        options: z.object({
+          tags: z.array(z.string()).default([]),
+          faults: z.array(z.string()).exactOptional(),
+          eachZone: z.literal(true).exactOptional(),
+        }),
       }),
     ),
   ),

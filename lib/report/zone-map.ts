@@ -9,6 +9,7 @@ import {
 } from '../base/model/zone-map.ts'
 import { type FaultStory, ownPodsIn, type StoryOf } from './fault-story.ts'
 import { declarationOf } from '../base/model/built-in-faults.ts'
+import { isInjection } from '../base/model/fault-events.ts'
 
 interface SeenPod {
   readonly name: string
@@ -33,7 +34,7 @@ interface Seen {
 export function zoneMap(
   events: readonly TimelineEvent[],
   of: StoryOf,
-  { startedAtMs, moments, steadyAtMs, cleanUp, untilMs }: FaultStory,
+  { startedAtMs, faults, moments, steadyAtMs, cleanUp, untilMs }: FaultStory,
 ): ZoneMap | undefined {
   const all = events
     .filter(
@@ -57,14 +58,12 @@ export function zoneMap(
     worstMoment(ordered, of, beforeFault, [startedAtMs, endMs ?? steadyAtMs ?? untilMs])
   if (healMs === undefined) return { beforeFault, pending: [], ...worst() }
   const untilHeal = ordered.filter(({ atMs }) => atMs < healMs)
-  const lost = untilHeal
+  const lost = faults
     .filter(
-      ({ kind, atMs, data }) =>
-        kind === 'fault.observed' &&
-        atMs >= startedAtMs &&
-        declarationOf(data?.['fault'])?.breaks === 'zone',
+      ({ name, observed }) =>
+        observed && observed.atMs < healMs && declarationOf(name)?.breaks === 'zone',
     )
-    .flatMap(({ subject = '' }) => subject.split(', '))
+    .flatMap(({ subject }) => subject.split(', '))
   const seen = seenIn(untilHeal, of)
   const beforeHeal = zonesOf(seen, lost)
   const isTelling = lost.length > 0 || podsAway(beforeFault, seen) > 0
@@ -121,7 +120,7 @@ function seenIn(events: readonly TimelineEvent[], { zones = [] }: StoryOf): Seen
     const name = subject.slice(subject.indexOf('/') + 1)
     if (kind === ROLES) addRoles(pods, data)
     // A fault may move the primary, so only somebody who asks again can know it.
-    else if (kind === 'fault.injected') forgetPrimary(pods)
+    else if (isInjection(event)) forgetPrimary(pods)
     else if (kind.startsWith('pod.')) changePod(pods, name, event)
     else if (kind === 'node.not-ready') downNodes.add(name)
     else if (kind === 'node.deleted') zoneOfNode.delete(name)

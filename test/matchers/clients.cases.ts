@@ -53,7 +53,7 @@ function clientsOf(bench: Bench, world: World = {}) {
   }
   const [name = 'kill-process', ...touches] = world.hits ?? []
   const context = {
-    faultState: { caused: [{ name, active: { plan: { touches } } }] },
+    faultState: { caused: [{ name, plan: { touches } }] },
     control: { ...bench.control, info: { file: 'scenarios/db/a.scenario.ts' } },
     run: {
       timeline: bench.timeline,

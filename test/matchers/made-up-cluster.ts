@@ -87,6 +87,7 @@ export class MadeUpCluster {
       run,
       snapshot: () => run.cluster,
       waiting: [],
+      faultState: { caused: [] },
       seams: { whilePending: async () => undefined, whileHeld: async () => undefined },
       ready: async () => undefined,
       deployment: () => this.#deployment,

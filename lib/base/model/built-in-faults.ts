@@ -30,6 +30,8 @@ export interface FaultDeclaration {
   readonly sparesClients?: true
   /** Set if the nodes lose what they have not written to their disks. */
   readonly cutsPower?: true
+  /** Set if nothing can take it back. It then acts until its heal has seen everything return. */
+  readonly endsByItself?: true
   /** What it leaves its subjects like. In reports, it completes "with … " and "after … was …". */
   readonly state: string
   /** What its heal does, where "undo" would say too little. */
@@ -85,6 +87,7 @@ const DECLARATIONS = {
     options: {},
     targets: TARGETS,
     breaks: 'other',
+    endsByItself: true,
     state: 'killed',
   },
   'pause-process': {
@@ -126,6 +129,7 @@ const DECLARATIONS = {
     options: { outOfService: z.boolean(), abrupt: z.boolean() },
     targets: TARGETS,
     breaks: 'nodes',
+    endsByItself: true,
     state: 'terminated',
     heal: 'wait for a new node to replace the terminated one',
   },
@@ -135,6 +139,7 @@ const DECLARATIONS = {
     options: {},
     targets: TARGETS,
     breaks: 'nodes',
+    endsByItself: true,
     state: 'rebooted',
   },
   'detach-volume': {
@@ -258,6 +263,12 @@ export function declarationOf(name: FaultName): FaultDeclaration
 export function declarationOf(name: unknown): FaultDeclaration | undefined
 export function declarationOf(name: unknown): FaultDeclaration | undefined {
   return isFaultName(name) ? DECLARATIONS[name] : undefined
+}
+
+/** False for a fault that is over when Kubernetes or AWS has mended it, such as a kill or a deletion. */
+export function lastsUntilHealed(name: unknown): boolean {
+  const { method, endsByItself } = declarationOf(name) ?? {}
+  return method !== undefined && !endsByItself
 }
 
 function isFaultName(name: unknown): name is FaultName {

@@ -234,6 +234,11 @@ const injectedFaultSchema = z.object({
   isFreeze: z.literal(true).exactOptional(),
   /** Set for a termination. */
   shutdown: shutdownSchema.exactOptional(),
+  /**
+   * Until its heal began. For a deletion, a kill, a reboot or a termination: until its pods were Ready
+   * again. Absent before 0.7.0, and if its end was not seen.
+   */
+  lastedMs: z.number().exactOptional(),
 })
 export type InjectedFault = z.infer<typeof injectedFaultSchema>
 
@@ -249,6 +254,8 @@ export const faultNumbersSchema = z.object({
   lostZones: z.array(z.string()).readonly().exactOptional(),
   /** Empty if there were no clients. */
   zones: z.array(zoneServiceSchema).readonly(),
+  /** Set if clients ran, but the scenario was cut short before it had their histories. */
+  hasUnreadClients: z.literal(true).exactOptional(),
   /** The same for the clients of the application, if it had any. */
   application: z.array(zoneServiceSchema).readonly().exactOptional(),
   /**

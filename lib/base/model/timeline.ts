@@ -17,6 +17,8 @@ export const timelineEventSchema = z.object({
   file: z.string().exactOptional(),
   /** The object of the event: `pod/cassandra-0`, `node/ip-…`, `volume/vol-…`. */
   subject: z.string().exactOptional(),
+  /** For the events of a fault and of its heal. Absent before 0.7.0. */
+  faultId: z.string().exactOptional(),
   /** One sentence for a person. */
   text: z.string().exactOptional(),
   data: z.record(z.string(), z.unknown()).exactOptional(),

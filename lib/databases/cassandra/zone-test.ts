@@ -145,7 +145,7 @@ export async function readAndJudge(
   const session = await anySession(context)
   const placements = await deployment.placements()
   // A scenario may start its clients while some nodes can't answer.
-  const isBroken = context.faultState.caused.some((one) => one.needsHeal && !one.isHealing)
+  const isBroken = context.faultState.caused.some(({ awaitsHeal }) => awaitsHeal)
   const asksOne = choices && (isBroken || placements.some(({ ready }) => !ready))
   const members = placements
     .filter(({ pod }) => !asksOne || pod === session.pod)

@@ -1,7 +1,6 @@
 import { explainApiError } from '../../cluster/kube/client/cluster.ts'
 import type { RunSummary } from '../../base/model/summary.ts'
 import { isUnfinished } from '../../report/missing-result.ts'
-import { withNumbersSoFar } from '../../report/read-numbers.ts'
 import { writeReports } from '../../report/write.ts'
 import type { Run } from '../run/run.ts'
 import type { CleanUpResult } from '../undo/clean-up.ts'
@@ -10,7 +9,7 @@ import { machineFacts } from './machine-facts.ts'
 import { withOtherParts } from './parts/combine.ts'
 import type { Part } from './parts/read-parts.ts'
 import { withRepeat } from './repeat-command.ts'
-import { assembleResults, asStopped, withoutResult } from './results.ts'
+import { assembleResults, asStopped } from './results.ts'
 import { type Ending, type RunFacts, summarize } from './summarize.ts'
 import { answersOf } from './answers.ts'
 import { startedImages } from './started-images.ts'
@@ -35,16 +34,8 @@ export async function reportRun(
   earlier: readonly Part[],
   { whyMissing, whyStopped, interruptedBy, ...end }: RunEnd,
 ): Promise<RunSummary> {
-  const assembled = assembleResults(run.dir, run, run.options.require, whyMissing)
-  const cutShort = withoutResult(run.dir, run.selected)
-  const measured = await Promise.all(
-    (whyStopped === undefined ? assembled : asStopped(assembled, whyStopped)).map(async (result) =>
-      // The picture of an interrupted fault must not keep the reports from being written.
-      cutShort.includes(result.id) && result.durationMs > 0
-        ? withNumbersSoFar(run.dir, run.target, result).catch(() => result)
-        : result,
-    ),
-  )
+  const assembled = await assembleResults(run.dir, run, run.options.require, whyMissing)
+  const measured = whyStopped === undefined ? assembled : asStopped(assembled, whyStopped)
   const results = measured.map((result) =>
     isUnfinished(result) && result.durationMs > 0 ? result : withRepeat(result, run),
   )

@@ -10,6 +10,8 @@ import { readNdjson } from '../../base/std/ndjson.ts'
 import { isUnfinished, missingResult, NO_RESULT } from '../../report/missing-result.ts'
 import { readTimeline } from '../../report/records.ts'
 import { RUN_FILES } from '../run/run.ts'
+import type { TargetDescription } from '../../base/model/target.ts'
+import { withNumbersSoFar } from '../../report/read-numbers.ts'
 
 /**
  * The scenarios of a run, and the stages of their files. Both a run and its `run.json` have these
@@ -18,6 +20,7 @@ import { RUN_FILES } from '../run/run.ts'
 interface ChosenScenarios {
   readonly selected: readonly ScenarioInfo[]
   readonly stages?: readonly Stage[]
+  readonly target: Pick<TargetDescription, 'zones'>
 }
 
 /**
@@ -27,21 +30,26 @@ interface ChosenScenarios {
  */
 export function assembleResults(
   dir: string,
-  { selected, stages = [] }: ChosenScenarios,
+  { selected, stages = [], target }: ChosenScenarios,
   required: readonly string[],
   whyMissing: string,
-): ScenarioResult[] {
+): Promise<ScenarioResult[]> {
   const { written, damaged } = readResults(dir)
   const why =
     damaged.length === 0
       ? whyMissing
       : `line ${damaged[0]} of ${RUN_FILES.results} can't be read, and may be its result`
   const events = readTimeline(join(dir, RUN_FILES.timeline))
-  return selected.map((info) => {
+  const results = selected.map(async (info): Promise<ScenarioResult> => {
     const line = written.get(info.id)
     if (line?.success) return withRequired(line.data, required)
     const beside = scenariosBeside(stages, selected, info.file)
-    if (!line) return missingResult(info, events, why, beside)
+    if (!line) {
+      const result = missingResult(info, events, why, beside)
+      if (result.durationMs === 0) return result
+      // The picture of an interrupted fault must not keep the reports from being written.
+      return withNumbersSoFar(dir, target, result).catch(() => result)
+    }
     const missing = missingResult(info, events, 'its result is invalid.', beside)
     const problems = line.error.issues.map(
       ({ path, message }) => `${z.core.toDotPath(path)}: ${message}`,
@@ -50,6 +58,7 @@ export function assembleResults(
     const reason = missing.outcome === 'fail' ? `${missing.reason} ${invalid}` : invalid
     return { ...missing, reason, foreign: true }
   })
+  return Promise.all(results)
 }
 
 /**

@@ -69,7 +69,7 @@ export class Timeline implements WaitSink {
    */
   async span<T>(
     kind: string,
-    about: { readonly scenario?: string; readonly subject?: string; readonly text?: string },
+    about: Pick<TimelineEvent, 'scenario' | 'subject' | 'text' | 'faultId'>,
     fn: () => Promise<T>,
   ): Promise<T> {
     const span = randomLetters(8)

@@ -79,15 +79,11 @@ export class ScenarioContext implements DatabaseContext, AsyncDisposable {
    * The database that the scenario's body asks for. If it is set, its steady state is proven first.
    */
   database: Database | undefined
-  /** When the last fault was healed, by `performance.now()`; undefined while one is in effect. */
-  healedAtMs: number | undefined
-  hasCausedFault = false
   readonly faultState: FaultState = {
     caused: [],
     harmWatch: undefined,
     takenZones: [],
     sharedChanges: [],
-    beganAtMs: 0,
   }
   /** Timestamp of the last acknowledged write of each row, microseconds since 1970. */
   readonly lastWrites = new Map<string, number>()
@@ -229,7 +225,7 @@ export class ScenarioContext implements DatabaseContext, AsyncDisposable {
 
   async [Symbol.asyncDispose](): Promise<void> {
     // This comes first, because the proof of a custom fault may need the scenario's sessions.
-    await Promise.allSettled(this.faultState.caused.map(({ watch }) => watch.prove()))
+    await Promise.allSettled(this.faultState.caused.map(async ({ seen }) => seen?.watch.prove()))
     await Promise.allSettled(this.#endings.splice(0).map((close) => close()))
     for (const recorder of this.#recorders.splice(0)) recorder[Symbol.dispose]()
     await Promise.allSettled([

@@ -206,7 +206,7 @@ async function lookFor(
 
 async function report({ dir, file }: InterruptedRun, cleaned: CleanUpResult): Promise<void> {
   if (existsSync(join(dir, RUN_FILES.report))) return
-  const results = assembleResults(
+  const results = await assembleResults(
     dir,
     file,
     file.options.require,

@@ -41,7 +41,7 @@ export interface ScenarioClock {
   /** When the scenario's latest fault was seen to take effect; 0 without one. */
   lastFaultMs(): number
   /** The faults whose heal has not begun yet. */
-  openFaults?(): readonly { readonly isHealing: boolean }[]
+  openFaults?(): readonly { readonly state: string }[]
 }
 
 /** Set in a scenario's own code, and unset within the fixtures, which await their work themselves. */
@@ -245,7 +245,7 @@ class BodyCalls implements RunningBody {
     // The scenario gets a promise of its own, so that Node sees whether the scenario handles it.
     if (isCheck) return this.checks.follow(name, result)
     const open = this.clock.openFaults?.() ?? []
-    const hasHealed = (): boolean => open.some(({ isHealing }) => isHealing)
+    const hasHealed = (): boolean => open.some(({ state }) => state !== 'active')
     // Whoever awaits it only after the heal knows when the answer came.
     let isAwaitedEarly = false
     const noted = result.then((value: unknown) => {

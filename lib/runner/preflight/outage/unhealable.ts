@@ -20,9 +20,10 @@ import {
   runsOnlyOn,
 } from './closed-webhooks.ts'
 import type { OutageFacts } from './outage-facts.ts'
+import { declarationOf } from '../../../base/model/built-in-faults.ts'
 
 interface Loss extends Pick<OutageFacts, 'nodes' | 'pods'> {
-  readonly fault: Pick<AnyFault, 'calls' | 'endsByItself'>
+  readonly fault: Pick<AnyFault, 'calls' | 'name'>
   /** The nodes that the fault takes away. */
   readonly lost: readonly string[]
   readonly target: Pick<TargetDescription, 'kind' | 'namespace' | 'ownPods'>
@@ -50,7 +51,7 @@ function whyHarnessIsHit(loss: Loss, own: readonly string[]): string | undefined
   if (lost.includes(node)) return `zonefall itself runs on node ${node}`
   const dns = runningDns(pods).map(({ spec }) => spec?.nodeName ?? '')
   const losesDns = dns.length > 0 && dns.every((name) => lost.includes(name))
-  return pod && losesDns && !fault.endsByItself
+  return pod && losesDns && !declarationOf(fault.name).endsByItself
     ? 'zonefall itself runs in a pod, and all pods of CoreDNS would go with the nodes'
     : undefined
 }

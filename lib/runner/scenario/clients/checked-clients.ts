@@ -2,7 +2,7 @@ import type { Phase } from '../../../verdict/checkers/phases.ts'
 import type { OperationRecord } from '../../../base/model/operation.ts'
 import type { ScenarioContext } from '../context.ts'
 import type { OperationGroup } from '../../../verdict/checkers/operation-groups.ts'
-import type { SeenFault } from '../faults/fault-state.ts'
+import type { FaultRecord } from '../faults/fault-record.ts'
 
 /** What checks need of `Clients`. */
 export interface CheckedClients {
@@ -22,7 +22,7 @@ export interface CheckedClients {
   /** Where the clients run, and the faults that were over before they came. */
   readonly places: {
     readonly agents: readonly { readonly zone: string; readonly node: string | undefined }[]
-    readonly healedBefore: readonly SeenFault[]
+    readonly healedBefore: readonly FaultRecord[]
   }
   nowNs(): number
   recordsSoFar(): readonly OperationRecord[]

@@ -98,7 +98,7 @@ export async function installClients(
       return { zone, node: spec?.nodeName }
     }),
   )
-  const healedBefore = context.faultState.caused.filter(({ isHealing }) => isHealing)
+  const healedBefore = context.faultState.caused.filter(({ healer }) => healer)
   return { fleet, load, database, places: { agents, healedBefore } }
 }
 

@@ -1,6 +1,7 @@
-import { FAULTS } from '../../../faults/index.ts'
+import { declarationOf } from '../../../base/model/built-in-faults.ts'
+import { faultsOf, type LoggedEvent, type LoggedFault } from '../../../base/model/fault-events.ts'
 import { divideIntoPhases, type Phase } from '../../../verdict/checkers/phases.ts'
-import { type PhaseEvent, seenToActMs } from './seen-to-act.ts'
+import { seenToActMs } from './seen-to-act.ts'
 
 /** Event by which a scenario says that everything is as before, after a fault that nobody heals. */
 export const RECOVERED = 'clients.recovered'
@@ -14,15 +15,6 @@ export const DATABASE_UP = 'database.up'
 /** The supervisor's event. */
 export const POD_READY = 'pod.ready'
 
-/** The events that end a fault, in their order. */
-const MENDING = ['heal.begin', 'fault.healed', 'fault.recovered']
-
-interface InjectedFault {
-  readonly beginMs: number
-  readonly injected: PhaseEvent
-  readonly mending: PhaseEvent[]
-}
-
 /**
  * Divides the time of a scenario's clients into phases, by the events of its timeline.
  *
@@ -32,26 +24,24 @@ interface InjectedFault {
  * @returns times from the clients' start
  */
 export function phasesOf(
-  events: readonly PhaseEvent[],
+  events: readonly LoggedEvent[],
   { fromMs, untilMs }: { readonly fromMs: number; readonly untilMs: number },
   endsAtReturn = false,
 ): Phase[] {
   const toNs = (atMs: number): number => Math.round((atMs - fromMs) * 1e6)
-  const faults = faultsIn(events).filter(
-    ({ injected }) => injected.atMs >= fromMs || !isInstant(injected),
-  )
+  const all = faultsOf(events)
+  const faults = all.filter(({ injected, isInstant }) => injected.atMs >= fromMs || !isInstant)
   const times = faults.map((fault) => {
-    const { endMs, backMs } = endOf(fault, events, endsAtReturn)
+    const { endMs, backMs } = endOf(fault, all, events, endsAtReturn)
     return {
-      beginNs: toNs(fault.beginMs),
-      seenNs: toNs(seenToActMs(events, fault.injected)),
+      beginNs: toNs(fault.beganAtMs),
+      seenNs: toNs(seenToActMs(events, fault)),
       endNs: toNs(endMs),
       backNs: toNs(backMs),
-      endsByItself: Object.values(FAULTS).find(({ name }) => name === nameOf(fault.injected))
-        ?.endsByItself,
+      endsByItself: declarationOf(fault.name)?.endsByItself,
     }
   })
-  const phases = divideIntoPhases(times, timesOf(events, [DATABASE_UP]).map(toNs), toNs(untilMs))
+  const phases = divideIntoPhases(times, timesOf(events, DATABASE_UP).map(toNs), toNs(untilMs))
   const last = phases.at(-1)
   const hasEnded =
     !endsAtReturn &&
@@ -60,69 +50,40 @@ export function phasesOf(
   return hasEnded ? [...phases.slice(0, -1), { ...last, hasEnded }] : phases
 }
 
-function faultsIn(events: readonly PhaseEvent[]): InjectedFault[] {
-  const faults: InjectedFault[] = []
-  let begun: PhaseEvent[] = []
-  for (const event of events) {
-    const { kind, subject, data } = event
-    if (kind === 'fault.begin') begun.push(event)
-    if (kind === 'fault.end') begun = begun.filter((one) => one.data?.['span'] !== data?.['span'])
-    if (kind === 'fault.injected') {
-      // The subject of a span is what the scenario named, which may not be that of the plan.
-      const begin = begun.find((one) => nameOf(one) === nameOf(event)) ?? event
-      begun = begun.filter((one) => one !== begin)
-      faults.push({ beginMs: begin.atMs, injected: event, mending: [] })
-    }
-    if (!MENDING.includes(kind)) continue
-    const waiting = faults.filter(
-      ({ injected, mending }) =>
-        injected.subject === subject &&
-        nameOf(injected) === nameOf(event) &&
-        mending.every((step) => MENDING.indexOf(step.kind) < MENDING.indexOf(kind)),
-    )
-    const fault = waiting.findLast(({ mending }) => mending.length > 0) ?? waiting.at(-1)
-    fault?.mending.push(event)
-  }
-  return faults
-}
-
 /**
  * A fault that nobody heals lasts until the scenario says that all is back. One that leaves nothing
  * to undo, such as the deletion of a pod, also ends with the heal of another.
  */
 function endOf(
-  { injected, mending }: InjectedFault,
-  events: readonly PhaseEvent[],
+  { subject, isInstant, injected, healing, healed, recovered }: LoggedFault,
+  all: readonly LoggedFault[],
+  events: readonly LoggedEvent[],
   endsAtReturn: boolean,
 ): { readonly endMs: number; readonly backMs: number } {
-  const [first, last] = [mending[0], mending.at(-1)]
-  if (!first || !last) {
-    const ends = isInstant(injected) ? [RECOVERED, 'heal.begin'] : [RECOVERED]
-    const ofPod = events.filter(({ subject }) => subject === injected.subject)
-    const [backMs = Infinity] =
-      endsAtReturn && isInstant(injected) ? timesOf(ofPod, [POD_READY], injected.atMs) : []
-    const [endMs = backMs] = timesOf(events, ends, injected.atMs)
+  const [first, last] = [healing ?? healed ?? recovered, recovered ?? healed]
+  const markedMs = timesOf(events, RECOVERED)
+  if (!first) {
+    const healsMs = isInstant ? all.flatMap((other) => other.healing?.atMs ?? []) : []
+    const ofPod = endsAtReturn && isInstant ? events.filter((one) => one.subject === subject) : []
+    const toldMs = firstFrom(injected, [...markedMs, ...healsMs])
+    const endMs = toldMs < Infinity ? toldMs : firstFrom(injected, timesOf(ofPod, POD_READY))
     return { endMs, backMs: endMs }
   }
-  if (last.kind === 'heal.begin') return { endMs: first.atMs, backMs: Infinity }
-  const [nextMs = Infinity] = timesOf(events, ['fault.injected'], last.atMs)
-  const markedMs = timesOf(events, [RECOVERED]).filter((atMs) => atMs < nextMs)
-  return { endMs: first.atMs, backMs: Math.max(last.atMs, ...markedMs) }
+  if (!last) return { endMs: first.atMs, backMs: Infinity }
+  const nextMs = firstFrom(
+    last,
+    all.map((other) => other.injected.atMs),
+  )
+  return {
+    endMs: first.atMs,
+    backMs: Math.max(last.atMs, ...markedMs.filter((atMs) => atMs < nextMs)),
+  }
 }
 
-function timesOf(
-  events: readonly PhaseEvent[],
-  kinds: readonly string[],
-  fromMs = -Infinity,
-): number[] {
-  return events.flatMap(({ kind, atMs }) => (kinds.includes(kind) && atMs >= fromMs ? atMs : []))
+function timesOf(events: readonly LoggedEvent[], wanted: string): number[] {
+  return events.flatMap(({ kind, atMs }) => (kind === wanted ? atMs : []))
 }
 
-/** The spans `fault` and `heal` have the fault's name as their text. */
-function nameOf({ data, text }: PhaseEvent): unknown {
-  return data?.['customName'] ?? data?.['fault'] ?? text
-}
-
-function isInstant({ data }: PhaseEvent): boolean {
-  return data?.['changes'] === 0
+function firstFrom(event: LoggedEvent, timesMs: readonly number[]): number {
+  return Math.min(...timesMs.filter((atMs) => atMs >= event.atMs))
 }

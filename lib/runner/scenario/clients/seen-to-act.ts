@@ -1,15 +1,10 @@
-import { z } from 'zod'
-import type { TimelineEvent } from '../../../base/model/timeline.ts'
-
-export type PhaseEvent = Pick<TimelineEvent, 'kind' | 'atMs' | 'subject' | 'text' | 'data'>
+import type { LoggedEvent, LoggedFault } from '../../../base/model/fault-events.ts'
 
 /** The supervisor's event for a kubelet that has not renewed its Lease for the Lease's duration. */
 export const LEASE_LOST = 'lease.lost'
 
 /** A kubelet renews its Lease after a quarter of the duration. The rest allows for its jitter. */
 const RENEWED_WITHIN = 0.3
-
-const touchesSchema = z.array(z.string()).catch([])
 
 /**
  * The earliest time by which an injected fault is known to have acted. That is when it was
@@ -18,13 +13,12 @@ const touchesSchema = z.array(z.string()).catch([])
  *
  * @returns milliseconds on the run's clock; Infinity for a fault that was never observed
  */
-export function seenToActMs(events: readonly PhaseEvent[], injected: PhaseEvent): number {
-  const own = events.filter(({ subject }) => subject === injected.subject)
-  const plan = own.findLast(({ kind, atMs }) => kind === 'fault.planned' && atMs <= injected.atMs)
-  const observed = own.find(({ kind, atMs }) => kind === 'fault.observed' && atMs >= injected.atMs)
+export function seenToActMs(
+  events: readonly LoggedEvent[],
+  { injected, observed, touches = [] }: LoggedFault,
+): number {
   if (observed === undefined) return Infinity
-  const missedMs = touchesSchema
-    .parse(plan?.data?.['touches'])
+  const missedMs = touches
     .filter((item) => item.startsWith('node/'))
     .map((node) => {
       const lost = events.findLast(

@@ -14,8 +14,8 @@ export function sparedZones(
     const { breaks, sparesClients } = declarationOf(fault.name)
     const isOver =
       places.healedBefore.includes(fault) ||
-      (when === 'now' && fault.isHealing && breaks !== 'nodes')
-    return breaks === 'other' || sparesClients || isOver ? [] : fault.active.plan.touches
+      (when === 'now' && fault.healer !== undefined && breaks !== 'nodes')
+    return breaks === 'other' || sparesClients || isOver ? [] : fault.plan.touches
   })
   return places.agents
     .filter(({ zone, node }) => !hit.includes(`zone/${zone}`) && !hit.includes(`node/${node}`))

@@ -49,12 +49,12 @@ export async function underLoad(
   try {
     await body(clients)
     for (const fault of faultState.caused.slice(earlier.length).toReversed())
-      if (fault.needsHeal && !fault.isHealing) await fault.active.heal()
+      if (fault.awaitsHeal) await fault.seen?.handle.heal()
   } finally {
     faultState.beforeHeal = beforeHeal
   }
   // The database can't be whole under a fault that began before this call.
-  const mayBeWhole = earlier.every(({ needsHeal, isHealing }) => isHealing || !needsHeal)
+  const mayBeWhole = earlier.every(({ awaitsHeal }) => !awaitsHeal)
   const text = 'wait until the database is whole again'
   const health =
     mayBeWhole && (await context.run.timeline.span('step', { text }, () => awaitHealthy(context)))

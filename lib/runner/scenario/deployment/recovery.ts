@@ -104,7 +104,8 @@ export async function requireRecovered(context: ScenarioContext): Promise<void> 
 /** Stops the run if a scenario on an existing database went wrong even before its first fault. */
 export function stopIfUnfit(context: ScenarioContext, error: unknown): void {
   const name = existingOf(context.run, context.state.file)?.name
-  if (name === undefined || context.hasCausedFault || error instanceof UnmetNeedError) return
+  if (name === undefined || context.faultState.caused.length > 0 || error instanceof UnmetNeedError)
+    return
   stop(context, `the checks of ${name} before a fault did not pass.`)
 }
 

@@ -1,8 +1,7 @@
-import { type ActiveFault, cause } from '../../../faults/active-fault.ts'
+import { type ActiveFault, cause, undoFault } from '../../../faults/active-fault.ts'
 import { type Fault, type FaultEffect, type FaultPlan, titleOf } from '../../../faults/fault.ts'
 import { orAbsent } from '../../../cluster/kube/client/cluster.ts'
 import { InconclusiveError } from '../../../base/model/errors.ts'
-import type { EventSink } from '../../../cluster/kube/changes.ts'
 import { FaultEvents } from '../../run/fault-events.ts'
 import type { ScenarioContext } from '../context.ts'
 import { refuseUndeclared } from './declared-faults.ts'
@@ -11,12 +10,14 @@ import { Guards } from './guards.ts'
 import { refuseBound } from '../pods/pod-pending.ts'
 import { HarmWatch } from './harm-watch.ts'
 import { keepZoneClosed } from './keep-zone-closed.ts'
-import { type BegunFault, undoAtEnd } from './undo-at-end.ts'
+import { undoAtEnd } from './undo-at-end.ts'
 import { printAs } from '../../worker/details/printed-form.ts'
 import type { ClusterSnapshot } from '../../../cluster/kube/snapshot.ts'
-import { declarationOf } from '../../../base/model/built-in-faults.ts'
-import type { SeenFault } from './fault-state.ts'
-import { LastingWatch, proveBefore } from './lasting-watch.ts'
+import { randomLetters } from '../../../base/std/ids.ts'
+import type { EventSink } from '../../../cluster/kube/changes.ts'
+import { FaultRecord, howEndedEarly, proveBefore } from './fault-record.ts'
+import { LastingWatch } from './lasting-watch.ts'
+import type { Timeline } from '../../run/timeline.ts'
 
 /**
  * Causes a fault for a scenario, which must have declared it, and checks that it took effect.
@@ -28,26 +29,27 @@ export async function causeFault<Params, Plan extends FaultPlan, Effect extends 
   fault: Fault<Params, Plan, Effect>,
   subject: string,
   params: (snapshot: ClusterSnapshot) => Promise<Params>,
+  newGuards = (): Guards<Params> => new Guards(context, fault, params),
 ): Promise<ActiveFault<Plan, Effect>> {
   refuseUndeclared(context, fault.name)
   const title = titleOf(fault)
   await context.ready()
-  const { run, seams } = context
-  const guards = new Guards(context, fault, params)
+  const { run, seams, faultState } = context
+  const { timeline } = run
+  const guards = newGuards()
   const announced = new FaultEvents(run, title)
   context.control.whenHealed?.(() => announced.end())
-  let begun: BegunFault | undefined
-  const noteHealed = (): void => {
-    if (begun) begun.isHealed = true
-  }
+  const id = randomLetters(8)
+  // The record exists once the guards have cleared the fault.
+  let record: FaultRecord
   const faultContext = seams.faultContext({
     ...context.faultContext,
-    events: announcing(context.faultContext.events, announced, noteHealed),
+    events: recording(timeline, announced, () => record),
     timerMs: () => guards.outage.timerMs,
     confirm: () => guards.confirm(),
   })
   const given = await guards.awaitTarget((target) => fault.plan(faultContext, target))
-  const early = new EarlyEnd(context, fault, faultContext)
+  const early = new EarlyEnd(context)
   const watch = new HarmWatch(context, early)
   let noteSeen: (() => void) | undefined
   const guarded = async <Made extends FaultEffect>(
@@ -56,33 +58,33 @@ export async function causeFault<Params, Plan extends FaultPlan, Effect extends 
   ): Promise<Made> => {
     const text = `check that ${title} is safe for ${subject.replaceAll('/', ' ')}`
     await announced.prepare(plan, context.databaseNamespace)
-    await run.timeline.span('step', { text }, () => guards.clear(plan, watch))
-    const { faultState } = context
+    await timeline.span('step', { text }, () => guards.clear(plan, watch))
     await proveBefore(faultState.caused, plan)
     // Somebody may be repairing the cluster, and the scenario can't pass any more.
-    if (faultState.endedEarly !== undefined) throw new InconclusiveError(faultState.endedEarly)
-    context.hasCausedFault = true
+    const endedEarly = howEndedEarly(faultState.caused)
+    if (endedEarly !== undefined) throw new InconclusiveError(endedEarly)
+    record = new FaultRecord({ id, fault, plan, limit: guards.outage.limit, timeline })
+    faultState.caused.push(record)
     await closeSessions(context, plan)
     // A cordon extends to new nodes by itself.
     const losesZones = ['zone', 'zones'].includes(fault.reach) && fault.closesNodesBy !== 'cordon'
     noteSeen = context.control.fault?.(title, losesZones ? plan.touches : [])
-    begun = { plan, effect: { changes: [] }, isHealed: false }
-    undoAtEnd(context, fault, faultContext, begun)
+    const undo = (): Promise<void> => undoFault(fault, faultContext, plan, record)
+    undoAtEnd(context, fault, record, undo)
     const made = await seams.fault(context, plan, inject)
     const effect = keepZoneClosed(context, fault, plan, made, {
       over: early.signal,
       refuse: () => params(context.snapshot()),
     })
-    begun.effect = effect
-    early.injected(plan, effect)
+    record.changes = effect.changes
+    early.injected(() => record.heal('guard', undo))
     guards.outage.watch(early)
     guards.gate.injected(effect)
     // A deletion is over once it has happened. Nothing stays closed because of it.
-    if (effect.changes.length > 0) context.healedAtMs = undefined
-    else void announced.end()
+    if (effect.changes.length === 0) void announced.end()
     return effect
   }
-  return spanFromBegin(context, { subject, text: title }, async (begin) => {
+  return spanFromBegin(timeline, { faultId: id, subject, text: title }, async (begin) => {
     const observed = cause(fault, faultContext, given, guarded, begin)
     // Kubernetes needs a minute to notice a lost node, and a volume may not have that long.
     const active = await Promise.race([observed, early.ended])
@@ -98,37 +100,38 @@ export async function causeFault<Params, Plan extends FaultPlan, Effect extends 
     const handle = printedAsFault(title, {
       ...active,
       heal: async (options) => {
-        if (!seen.isHealing) await context.faultState.beforeHeal?.()
-        seen.isHealing = true
+        if (record.state === 'active') await faultState.beforeHeal?.()
         const ended = await early.release()
-        if (!ended) return heal(context, title, { active, watch: lasting }, options)
+        if (!ended && record.state !== 'healed')
+          return record.heal('scenario', () => checkAndHeal(context, active, lasting, options))
         // A trial goes on after harm, to count what was lost until then.
-        if (!ended.harm) throw await watch.errorOf(ended)
+        if (ended && !ended.harm) throw await watch.errorOf(ended)
         if (options?.waits !== false) await active.recovered()
       },
     })
-    const needsHeal = declarationOf(fault.name).method !== undefined
-    const seen: SeenFault = {
-      name: fault.name,
-      active: handle,
-      needsHeal,
-      isHealing: false,
-      watch: lasting,
-    }
-    context.faultState.caused.push(seen)
+    record.seen = { handle, watch: lasting }
     return handle
   })
 }
 
-/** Passes a fault's steps on, and tells Kubernetes of its start and its heal. */
-function announcing(sink: EventSink, announced: FaultEvents, noteHealed: () => void): EventSink {
+/** Gives a fault's events its id, notes their times in its record, and tells Kubernetes of them. */
+function recording(
+  timeline: Timeline,
+  announced: FaultEvents,
+  recordOf: () => FaultRecord,
+): EventSink {
   return {
     emit: (event) => {
-      sink.emit(event)
-      if (event.kind === 'fault.planned') announced.start()
-      if (event.kind !== 'fault.healed') return
-      noteHealed()
-      void announced.end()
+      if (!event.kind.startsWith('fault.')) return timeline.emit(event)
+      const [record, atMs] = [recordOf(), timeline.nowMs()]
+      timeline.emit({ ...event, atMs, faultId: record.id })
+      if (event.kind === 'fault.planned') {
+        record.beganAtMs = atMs
+        announced.start()
+      } else if (event.kind === 'fault.healed') {
+        record.healedAtMs = atMs
+        void announced.end()
+      }
     },
   }
 }
@@ -138,13 +141,12 @@ function announcing(sink: EventSink, announced: FaultEvents, noteHealed: () => v
  * and a trial count from there, so safety checks and preparations are no part of a fault.
  */
 function spanFromBegin<T>(
-  { run: { timeline }, faultState }: ScenarioContext,
-  about: { readonly subject: string; readonly text: string },
+  timeline: Timeline,
+  about: Parameters<Timeline['span']>[1],
   work: (begin: () => void) => Promise<T>,
 ): Promise<T> {
   const { promise, resolve } = Promise.withResolvers<T>()
   const begin = (): void => {
-    faultState.beganAtMs = timeline.nowMs()
     // The caller gets the error.
     timeline.span('fault', about, () => promise).catch(() => undefined)
   }
@@ -161,24 +163,21 @@ export function printedAsFault<Plan extends FaultPlan, Effect extends FaultEffec
   return printAs(active, 'Fault', () => ({ name, subject, text }))
 }
 
-async function heal(
+/** Makes the last checks that need the fault, and heals it. */
+async function checkAndHeal(
   context: ScenarioContext,
-  name: string,
-  { active, watch }: Pick<SeenFault, 'active' | 'watch'>,
+  active: ActiveFault,
+  watch: LastingWatch,
   options: Parameters<ActiveFault['heal']>[0],
 ): Promise<void> {
-  const { subject } = active.plan
-  const { run, seams, waiting } = context
-  await run.timeline.span('heal', { subject, text: name }, async () => {
-    await seams.whileClosed(context, waiting)
-    await seeStillWaiting(context, active)
-    await watch.prove()
-    await using others = new AsyncDisposableStack()
-    for (const other of context.faultState.caused)
-      others.defer(await other.watch.beforeHeal(active.plan))
-    context.healedAtMs = performance.now()
-    await seams.heal(() => active.heal(options))
-  })
+  const { seams, waiting, faultState } = context
+  await seams.whileClosed(context, waiting)
+  await seeStillWaiting(context, active)
+  await watch.prove()
+  await using others = new AsyncDisposableStack()
+  for (const { seen } of faultState.caused)
+    if (seen) others.defer(await seen.watch.beforeHeal(active.plan))
+  await seams.heal(() => active.heal(options))
 }
 
 /**

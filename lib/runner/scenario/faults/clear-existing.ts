@@ -27,7 +27,7 @@ export async function clearExisting(
   const { deployment } = state
   await refuseLossesOfOthers(context, snapshot)
   if (!deployment?.found) return
-  if (!context.hasCausedFault) {
+  if (context.faultState.caused.length === 0) {
     const problems = await readinessProblems(run, deployment, await deployment.pods())
     if (problems) {
       throw new InconclusiveError(`${deployment.found.name} is not healthy. ${problems.join(' ')}`)
@@ -67,7 +67,8 @@ export async function refuseLosses(
   context: ScenarioContext,
   cluster: Cluster = context.run.cluster,
 ): Promise<void> {
-  const { run, state, hasCausedFault } = context
+  const { run, state, faultState } = context
+  const hasCausedFault = faultState.caused.length > 0
   const { deployment } = state
   if (!deployment?.found || deployment.owned) return
   const { found } = deployment

@@ -2,14 +2,6 @@ import { InconclusiveError } from '../../../base/model/errors.ts'
 import type { Cause } from '../../../base/model/risk.ts'
 import { STORY } from '../../../base/model/timeline.ts'
 import { messageOf } from '../../../base/std/message-of.ts'
-import { undoFault } from '../../../faults/active-fault.ts'
-import {
-  type AnyFault,
-  type FaultContext,
-  type FaultEffect,
-  type FaultPlan,
-  titleOf,
-} from '../../../faults/fault.ts'
 import type { ScenarioContext } from '../context.ts'
 
 /** Why a guard has ended a fault. */
@@ -27,31 +19,19 @@ export class EarlyEnd {
   readonly #context: ScenarioContext
   readonly #over = new AbortController()
   readonly #asked = Promise.withResolvers<Ending>()
-  readonly #injected = Promise.withResolvers<[FaultPlan, FaultEffect]>()
+  readonly #injected = Promise.withResolvers<() => Promise<void>>()
   #isAsked = false
   #isInjected = false
 
-  constructor(
-    context: ScenarioContext,
-    fault: Pick<AnyFault, 'name' | 'customName' | 'revert'>,
-    faultContext: FaultContext,
-  ) {
+  constructor(context: ScenarioContext) {
     this.#context = context
     const { timeline } = context.run
-    const heal = async ([ending, [plan, effect]]: [
-      Ending,
-      [FaultPlan, FaultEffect],
-    ]): Promise<Ending> => {
-      context.healedAtMs = performance.now()
-      await timeline
-        .span('heal', { subject: plan.subject, text: titleOf(fault) }, () =>
-          undoFault(fault, faultContext, plan, effect),
-        )
-        // What fails here stays in the journal, and the scenario's end tries again.
-        .catch((error: unknown) => timeline.emit({ kind: STORY, text: messageOf(error) }))
+    const due = Promise.all([this.#asked.promise, this.#injected.promise])
+    this.ended = due.then(async ([ending, heal]) => {
+      // What fails here stays in the journal, and the scenario's end tries again.
+      await heal().catch((error: unknown) => timeline.emit({ kind: STORY, text: messageOf(error) }))
       return ending
-    }
-    this.ended = Promise.all([this.#asked.promise, this.#injected.promise]).then(heal)
+    })
     // It fails only if the run's files are closed.
     this.ended.catch(() => undefined)
     context.atEnd(async () => void (await this.release()))
@@ -67,9 +47,9 @@ export class EarlyEnd {
     return this.#asked.promise
   }
 
-  injected(plan: FaultPlan, effect: FaultEffect): void {
+  injected(heal: () => Promise<void>): void {
     this.#isInjected = true
-    this.#injected.resolve([plan, effect])
+    this.#injected.resolve(heal)
   }
 
   /** Heals the fault as soon as it is injected. The scenario can't pass then. */

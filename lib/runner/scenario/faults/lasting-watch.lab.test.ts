@@ -8,6 +8,7 @@ import { conclude } from '../checks.ts'
 import type { ScenarioContext } from '../context.ts'
 import { conduct, OUTAGE, startRun, take } from './testing/cordon-as-outage.ts'
 import { discardVolume } from '../volumes/discard-volume.ts'
+import { howEndedEarly } from './fault-record.ts'
 
 const { faultLook } = BUDGETS
 let api: TestApiServer
@@ -76,7 +77,9 @@ test('a check that failed while the fault held still counts, and no further faul
     context.control.evidence({ check: 'served', verdict: 'false', summary: 'It is broken.' })
     await expect.poll(() => looks, { timeout: 30_000 }).toBeGreaterThan(1)
     await setCordon(false)
-    await expect.poll(() => context.faultState.endedEarly, { timeout: 30_000 }).toBeDefined()
+    await expect
+      .poll(() => howEndedEarly(context.faultState.caused), { timeout: 30_000 })
+      .toBeDefined()
     second = await take(context, 'b1', CORDON).catch((error: Error) => error.message)
   })
   expect([outcome, second]).toEqual([

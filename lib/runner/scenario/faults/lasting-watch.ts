@@ -12,7 +12,6 @@ import type { ScenarioControl } from '../../worker/conduct.ts'
 export interface WatchedScenario {
   readonly run: Pick<Run, 'timeline' | 'startedAtEpochMs'>
   readonly control: Pick<ScenarioControl, 'spoil'>
-  readonly faultState: { endedEarly?: string }
 }
 
 /**
@@ -20,6 +19,8 @@ export interface WatchedScenario {
  * scenario's verdict. If it doesn't, the scenario can't pass, and only an earlier failure counts.
  */
 export class LastingWatch {
+  /** How the fault ended before its heal, if it did. */
+  endedEarly: string | undefined
   readonly #scenario: WatchedScenario
   readonly #fault: AnyFault
   readonly #asked: Parameters<AnyFault['endedEarly']>
@@ -107,8 +108,8 @@ export class LastingWatch {
   #spoil(text: string, heldAtMs?: number): void {
     if (this.#over.signal.aborted) return
     this.stop()
-    const { run, control, faultState } = this.#scenario
-    faultState.endedEarly ??= text
+    const { run, control } = this.#scenario
+    this.endedEarly = text
     const hint =
       'Tell whoever is on call about the run, and pause what repairs the cluster by itself.'
     control.spoil?.(new InconclusiveError(text, heldAtMs === undefined ? {} : { hint }), heldAtMs)
@@ -128,12 +129,4 @@ export class LastingWatch {
     const [, { subject }] = this.#asked
     return `the fault ${titleOf(this.#fault)} of ${subject.replaceAll('/', ' ')}`
   }
-}
-
-/** Proves those of the faults that would end with a pod which the scenario is about to touch. */
-export async function proveBefore(
-  faults: readonly { readonly watch: LastingWatch }[],
-  next: Pick<FaultPlan, 'touches'>,
-): Promise<void> {
-  await Promise.all(faults.map(({ watch }) => watch.beforeFault(next)))
 }

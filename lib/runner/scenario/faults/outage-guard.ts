@@ -45,6 +45,11 @@ export class OutageGuard {
     this.#context = context
   }
 
+  /** Known after `clear`. */
+  get limit(): OutageLimit | undefined {
+    return this.#limit
+  }
+
   /** When programs on the nodes must end by themselves; known after `clear`. */
   get timerMs(): number | undefined {
     return this.#limit && this.#limit.ms + 2 * GRACE_MS

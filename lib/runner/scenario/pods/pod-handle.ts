@@ -9,6 +9,7 @@ import { causeFault } from '../faults/cause-fault.ts'
 import { PodAccess } from './pod-access.ts'
 import { PodExpectations } from './pod-expectations.ts'
 import { withOptions } from '../../../base/model/call-options.ts'
+import type { FaultRecord } from '../faults/fault-record.ts'
 
 /** A pod of the database as it was when the scenario asked for it. */
 export class PodHandle extends PodAccess {
@@ -18,11 +19,12 @@ export class PodHandle extends PodAccess {
   /** The record of all events of pods with this name since the deletion. */
   #recorder: PodRecorder | undefined
   /**
-   * Set once the pod is expected to wait for its zone. It may then not come back before the heal.
+   * Set once the pod is expected to wait for its zone. It may then not come back before one of these
+   * faults is healed.
    *
    * @internal
    */
-  waitsForHeal = false
+  waitsFor: readonly FaultRecord[] | undefined
 
   constructor(
     context: ScenarioContext,

@@ -42,7 +42,10 @@ export async function toStayPending(pod: ScenarioPod, options: PendingOptions): 
   const { cluster } = context.run
   const { namespace } = deployment.workload
   const { reasons } = options
-  pod.waitsForHeal = true
+  const open = context.faultState.caused.filter(({ awaitsHeal }) => awaitsHeal)
+  const ofNode = open.filter(({ plan }) => plan.touches.includes(`node/${pod.placement.node}`))
+  // A custom fault may close a node without naming it.
+  pod.waitsFor = ofNode.length > 0 ? ofNode : open
   context.waiting.push(pod)
 
   await untilReplaced(pod, recorder, oldUid)

@@ -105,12 +105,14 @@ function explained(words: LastWords | undefined): string {
 
 /** Fails if a pod that waited for its zone was bound before the heal began. */
 function refuseEarly(pod: ScenarioPod): void {
-  const { context, name } = pod
-  if (!pod.waitsForHeal) return
+  const { context, name, waitsFor } = pod
+  if (!waitsFor) return
   const { recorder, oldUid } = pod.deletion()
-  const { healedAtMs } = context
+  const openedAtMs = Math.min(...waitsFor.map(({ healBeganAtMs }) => healBeganAtMs))
+  // The sightings have the clock of this process.
+  const offsetMs = context.run.timeline.nowMs() - performance.now()
   const early = bindingsOf(recorder.sightings, oldUid).find(
-    ({ atMs }) => healedAtMs === undefined || atMs < healedAtMs,
+    ({ atMs }) => atMs + offsetMs < openedAtMs,
   )
   if (!early) return
   conclude(context.control, CHECK, SchedulingError, {

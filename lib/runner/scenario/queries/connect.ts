@@ -8,7 +8,6 @@ import { setupOf } from '../deployment/read-setup.ts'
 import { openSession, type QueryOptions, type Servers } from './choose-server.ts'
 import type { Session } from './session.ts'
 import { declarationOf } from '../../../base/model/built-in-faults.ts'
-import { stillActs } from '../faults/fault-state.ts'
 
 /**
  * Connects to a server of the scenario's database, through the API server. The session ends with the
@@ -53,7 +52,7 @@ async function serversOf(context: ScenarioContext): Promise<Servers> {
         isPodReady(pod) ? (pod.metadata?.name ?? []) : [],
       ),
     async isSilenced(pod) {
-      const open = context.faultState.caused.filter(({ isHealing }) => !isHealing)
+      const open = context.faultState.caused.filter(({ state }) => state === 'active')
       // A server in a zone that is cut off may well answer the clients there.
       const cutsOurWay = open.some(({ name }) => {
         const { breaks, cutsPower, sparesClients } = declarationOf(name)
@@ -63,7 +62,7 @@ async function serversOf(context: ScenarioContext): Promise<Servers> {
       // This also shows that the API server answers.
       const pods = await deployment.pods()
       const isThere = pod === undefined || pods.some(({ metadata }) => metadata?.name === pod)
-      return isThere && open.some((fault) => stillActs(fault, pods))
+      return isThere && open.some((fault) => fault.stillActs(pods))
     },
     async reach(pod) {
       const tunnel = await PodPortForward.open(context.run.cluster, { namespace, pod, port })

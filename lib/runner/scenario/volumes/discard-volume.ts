@@ -1,6 +1,6 @@
 import { orAbsent } from '../../../cluster/kube/client/cluster.ts'
 import { until } from '../../../base/std/poll.ts'
-import { proveBefore } from '../faults/lasting-watch.ts'
+import { proveBefore } from '../faults/fault-record.ts'
 import type { PodHandle } from '../pods/pod-handle.ts'
 import { VolumeSet } from './volume-set.ts'
 

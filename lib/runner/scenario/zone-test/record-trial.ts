@@ -20,6 +20,7 @@ import { prepareSecondFailure } from './second-failure.ts'
 import { watchSurvivors } from './survivors.ts'
 import type { TestedDatabase } from './tested-database.ts'
 import { liveSite, type TrialSite } from './trial-site.ts'
+import { howEndedEarly } from '../faults/fault-record.ts'
 
 /** A trial that is about to begin. */
 export interface Trial {
@@ -47,7 +48,7 @@ export async function recordTrial(
   const doubts = [...(review.doubts ?? [])]
   const recordOf = (course: TrialCourse): TrialRecord => {
     const { harm, volumes = [] } = context.faultState.harmWatch ?? {}
-    const { endedEarly: cutShort } = context.faultState
+    const cutShort = howEndedEarly(context.faultState.caused)
     return {
       ...known,
       ...clientsOf(site, course),
@@ -61,7 +62,7 @@ export async function recordTrial(
     ...questionsInDark(trial),
     ...(await otherZones(trial, site)),
     harm: () => context.faultState.harmWatch?.harm,
-    endedEarly: () => context.faultState.endedEarly,
+    endedEarly: () => howEndedEarly(context.faultState.caused),
     rivalPrimaries: () => context.state.deployment?.memory.rivalPrimaries,
     healing: (course) => {
       const { primary, layouts } = review

@@ -107,10 +107,12 @@ async function takeZoneAway(
   const { application } = (await context.deployment()).access
   const subject = application ? "The database's clients are" : 'Clients are'
   const active = await cause()
+  const { beganAtMs = 0 } =
+    context.faultState.caused.find(({ seen }) => seen?.handle === active) ?? {}
   // Unless the database is seen whole again, the next scenario needs another deployment.
   context.state.isStale = true
   return {
-    beganNs: Math.round(clients.nowNs() - (timeline.nowMs() - context.faultState.beganAtMs) * 1e6),
+    beganNs: Math.round(clients.nowNs() - (timeline.nowMs() - beganAtMs) * 1e6),
     heal: async (hasFailed) => {
       story(
         `${hasFailed || plan.hasNoLimit ? '' : `${subject} served steadily. `}Restoring ${what}.`,
