@@ -29,6 +29,7 @@ function repeatOf(result: ScenarioResult, args: readonly string[]): string | und
     keep: false,
     manifests: {},
     require: [],
+    holdMs: command.getOptionValue('hold'),
     commandLine: commandLineOf(command),
   }
   return withRepeat(result, { options, seed: 'k3f9', selected: [turn('outage-1')] }).repeat
@@ -61,6 +62,12 @@ test('a scenario is repeated alone, on the same target and within the same limit
     ...kept,
   ]
   expect(repeated(OWN, args)).toEqual([OWN.id, ...kept, '--seed', 'k3f9'])
+})
+
+test('a scenario with faults is repeated with its hold', () => {
+  const held = repeated({ ...OWN, faults: ['cordon-zone'] }, ['--hold', '2m'])
+  expect(held).toEqual([OWN.id, '--hold', '120s', '--seed', 'k3f9'])
+  expect(repeated(OWN, ['--hold', '2m'])).not.toContain('--hold')
 })
 
 test('a trial is repeated with the trials before it', () => {

@@ -9,6 +9,7 @@ import { summaryLines } from './terminal-lines.ts'
 import { OUTAGE, STORY } from './testing/fault-story-sample.ts'
 import { samplePassed } from './testing/sample.ts'
 import type { ZoneOperations } from './zone-service.ts'
+import { toJunitXml } from './junit.ts'
 
 /** Five operations each second; none is answered from `fromS` to before `toS`. */
 function clientsOf(zone: string, fromS: number, toS: number): ZoneOperations {
@@ -121,3 +122,23 @@ test('the table says once that the lab has lowered the rate', () => {
   const [view] = closingViews({ ...summary, results: [{ ...outage, evidence: [rate, rate] }] })
   expect(view?.text).toMatch(/other zones\. It was 5\.$/)
 })
+
+test.for([1, 13])(
+  'all reports of %i passes say how long the fault lasted, and name an untested risk',
+  (length) => {
+    const untestedRisks = [
+      { id: 'probe-needs-others', severity: 'high', reason: 'It asks.', fix: '' },
+    ] as const
+    const run = {
+      ...summary,
+      results: Array.from({ length }, () => ({ ...outage, untestedRisks })),
+    }
+    const files = [toMarkdown(run), toHtml(run, []), toJunitXml(run)]
+    for (const report of files) expect(report).toContain('zone-outage lasted 5 min 32 s')
+    for (const report of [
+      ...files,
+      summaryLines(run, '', { color: false, columns: undefined }).join(' '),
+    ])
+      expect(report).toMatch(/not tested.*probe-needs-others/s)
+  },
+)

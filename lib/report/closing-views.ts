@@ -1,4 +1,4 @@
-import { RATE_EVIDENCE } from '../base/model/scenario.ts'
+import { RATE_EVIDENCE, type ScenarioResult } from '../base/model/scenario.ts'
 import type { RunSummary } from '../base/model/summary.ts'
 import { formatDuration } from '../base/std/text.ts'
 import { DOWNTIME_COLUMNS, downtimeText } from '../base/wording/outage-text.ts'
@@ -6,18 +6,38 @@ import type { AnswerView } from './answer.ts'
 import { faultSummary, type FaultSummaryRow } from './fault-summary.ts'
 import { recoverySentences } from './recovery-text.ts'
 import { withCustomNames } from '../base/model/custom-fault.ts'
+import { firstFew } from '../base/std/list-of.ts'
 
 /** A longer table would push the failures out of the terminal. `report.json` has all rows. */
 const MOST_ROWS = 12
 
-/** The table of the faults that are in no answer; none if it would be empty or too long. */
+/** The table of the faults that are in no answer, unless it is too long, and the risks that they left untested. */
 export function closingViews(summary: RunSummary): AnswerView[] {
   const rows = faultSummary(summary.results)
   const isShown = rows.length > 0 && rows.length <= MOST_ROWS
   const rate = summary.results
     .flatMap(({ evidence }) => evidence)
     .find(({ check }) => check === RATE_EVIDENCE)
-  return isShown ? [faultsView(rows, rate?.summary)] : []
+  const untested = untestedItems(summary.results)
+  if (!isShown && untested.length === 0) return []
+  const view = faultsView(rows, rate?.summary)
+  const findings = [
+    ...(isShown ? view.findings : []),
+    { title: 'High risks that these passes have not tested', items: untested },
+  ].filter(({ items }) => items.length > 0)
+  return [{ ...view, findings, ...(!isShown && { rows: [] }) }]
+}
+
+function untestedItems(results: readonly ScenarioResult[]): { text: string }[] {
+  const all = results.flatMap(({ id: scenario, untestedRisks = [] }) =>
+    untestedRisks.map(({ id, reason }) => ({ scenario, text: `${reason} (${id})` })),
+  )
+  return [...Map.groupBy(all, ({ text }) => text)].map(([text, same]) => ({
+    text: `${firstFew(
+      same.map(({ scenario }) => scenario),
+      3,
+    )}: ${text}`,
+  }))
 }
 
 function faultsView(rows: readonly FaultSummaryRow[], lowerRate: string | undefined): AnswerView {
@@ -49,7 +69,7 @@ function faultsView(rows: readonly FaultSummaryRow[], lowerRate: string | undefi
     findings: [
       { title: 'Until the pods were back', items: waits },
       { title: 'Skipped', items: skipped },
-    ].filter(({ items }) => items.length > 0),
+    ],
     causes: [],
     advice: [],
     repeat: undefined,

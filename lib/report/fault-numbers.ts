@@ -17,6 +17,7 @@ import { zoneMap } from './zone-map.ts'
 import { formatDuration } from '../base/std/text.ts'
 import { downtimeText } from '../base/wording/outage-text.ts'
 import { type ZoneOperations, zoneService } from './zone-service.ts'
+import { holdsOf } from '../base/model/fault-events.ts'
 
 /** The operations of a scenario's clients, and the fate of their writes. */
 export interface ClientsHistory {
@@ -47,6 +48,7 @@ export function faultNumbers(
   },
 ): FaultNumbers[] {
   const stories = faultStories(events, of)
+  const allHolds = holdsOf(events.filter(({ scenario }) => scenario === of.scenario))
   return stories.map((story, index): FaultNumbers => {
     const { startedAtMs, untilMs, steadyAtMs, moments } = story
     const fromMs = startedAtMs
@@ -56,7 +58,11 @@ export function faultNumbers(
     const counted = stories.findLast((one) => one.startedAtMs < countedAtMs)
     const steadyMs = steadyAtMs ?? untilMs
     const healMs = moments.find(({ phase }) => phase === 'heal-begun')?.atMs
-    const window = { fromMs, healMs, steadyMs, untilMs }
+    const held = allHolds.filter((hold) => hold.fromMs >= fromMs && hold.fromMs < nextMs)
+    const holds = held.filter((hold) =>
+      story.faults.some(({ healing }) => healing && healing.atMs >= hold.untilMs),
+    )
+    const window = { fromMs, healMs, holds, steadyMs, untilMs }
     const zones = clients.zones.map((zone) => zoneService(zone, window))
     const rtos = zones.map((zone) => zone.rtoMs ?? Number.POSITIVE_INFINITY)
     const rtoMs = Math.max(...rtos)
@@ -82,6 +88,7 @@ export function faultNumbers(
       }),
       ...(Number.isFinite(rtoMs) ? { rtoMs } : {}),
       ...(rpo === undefined ? {} : { rpo }),
+      ...(held.length > 0 && { wasHeld: true }),
       picture,
       injected,
       ...(map && { map }),

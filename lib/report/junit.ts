@@ -73,6 +73,9 @@ function scenarioCase(result: ScenarioResult, summary: RunSummary): Case {
       `tags: ${result.tags.join(', ')}`,
       ...triesText(summary, result.id),
       ...(result.numbers ?? []).map(numbersLine),
+      ...(result.untestedRisks ?? []).map(
+        ({ id, reason }) => `This pass has not tested the high risk ${id}. ${reason}`,
+      ),
       ...evidenceLines(result),
       ...(result.details?.output === undefined ? [] : ['console:', result.details.output]),
     ].join('\n'),

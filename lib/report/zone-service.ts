@@ -7,6 +7,7 @@ import {
   type OperationOutcome,
   type OperationRecord,
 } from '../base/model/operation.ts'
+import type { Hold } from '../base/model/fault-events.ts'
 
 /** An operation of a client; times are milliseconds of the run's clock. */
 export interface ServedOperation extends Partial<
@@ -33,6 +34,8 @@ export interface ServiceWindow {
   readonly fromMs: number
   /** When the heal began. */
   readonly healMs?: number | undefined
+  /** The holds that have delayed a heal. */
+  readonly holds?: readonly Hold[]
   /** Operations that were due later neither count nor fail. */
   readonly steadyMs: number
   /** Acknowledgements count until this time. */
@@ -64,7 +67,7 @@ interface Outage {
  */
 export function zoneService(
   { zone, operations, clockUncertaintyMs }: ZoneOperations,
-  { fromMs, healMs, steadyMs, untilMs }: ServiceWindow,
+  { fromMs, healMs, holds = [], steadyMs, untilMs }: ServiceWindow,
 ): ZoneService {
   const counts: Record<OperationOutcome, number> = { ok: 0, fail: 0, info: 0 }
   const due = operations.filter(({ dueMs }) => dueMs >= fromMs && dueMs < steadyMs)
@@ -118,6 +121,12 @@ export function zoneService(
       atEnd[kind].recovered &&
       !waiting.some((one) => one.dueMs >= steadyMs && one.dueMs < endMs && hasFailedAtMost(one)),
   )
+  const heldFor = (kind: 'writes' | 'reads'): number =>
+    holds
+      .filter(({ expected }) => expected.some((one) => one.zone === zone && one.kind === kind))
+      .map((hold) => badSecondsOf(waiting, hasFailedAtMost, hold.fromMs, hold.untilMs)[kind].badMs)
+      .reduce((sum, ms) => sum + ms, 0)
+  const heldMs = { writes: heldFor('writes'), reads: heldFor('reads') }
   return {
     zone,
     due: due.length,
@@ -128,6 +137,7 @@ export function zoneService(
       ? {}
       : recovery(outages, fromMs, Math.min(untilMs, waiting.at(-1)?.dueMs ?? fromMs))),
     ...(waiting.length === 0 ? {} : atMost),
+    ...(heldMs.writes + heldMs.reads > 0 && { heldMs }),
     ...(stillDown.length > 0 && { stillDown }),
     ...(steadyAtEnd.length > 0 && { steadyAtEnd }),
     ...(unrecorded > 0 && { unrecorded }),

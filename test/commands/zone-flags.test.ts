@@ -55,9 +55,17 @@ test('with --quick, the estimate leaves out the outage that the partition stands
   expect(seconds({ filters: ['each-zone/outage'] })).toEqual([100, 100, 100])
 })
 
-test.for<Partial<Params>>([{ keepGoing: true }, { zone: 'a' }, { hold: 1 }])(
+test.for<Partial<Params>>([{ keepGoing: true }, { zone: 'a' }])(
   '%j needs the zone test',
   (flag) => {
     expect(() => choose({ filters: ['zone-outage'], ...flag })).toThrow('which is not chosen')
   },
 )
+
+test('--hold needs a scenario with a fault', () => {
+  const params = { filters: ['zone-outage'], hold: 90_000 }
+  const withFaults = (faults: ['zone-outage'] | []) =>
+    chooseScenarios([{ ...other, options: { tags: [], typicalSeconds: 10, faults } }], params)
+  expect(withFaults(['zone-outage']).selected).toMatchObject([{ options: { typicalSeconds: 100 } }])
+  expect(() => withFaults([])).toThrow('no chosen scenario has one')
+})

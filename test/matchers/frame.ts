@@ -113,7 +113,7 @@ function declaringClass(prototype: object | null, method: string): string | unde
   return declaringClass(Reflect.getPrototypeOf(prototype), method)
 }
 
-async function onVirtualClock<Result>(work: () => Promise<Result>): Promise<Result> {
+export async function onVirtualClock<Result>(work: () => Promise<Result>): Promise<Result> {
   vi.useFakeTimers({
     toFake: [
       'setTimeout',

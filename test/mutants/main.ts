@@ -11,7 +11,12 @@ import { findMutants, instrument, type Mutant } from './find-mutants.ts'
  * turn red. A filter is a part of a source's path.
  */
 
-const VERDICT = ['lib/verdict/**/*.ts', 'lib/**/plan-trial{,.test}.ts']
+const VERDICT = [
+  'lib/verdict/**/*.ts',
+  'lib/**/plan-trial{,.test}.ts',
+  'lib/runner/scenario/clients/{under-load,hold,unasked-checks,spared-zones}.ts',
+  'lib/runner/scenario/faults/hold-time.ts',
+]
 
 const filters = process.argv.slice(2)
 const files = globSync(VERDICT, { cwd: INSTALL_ROOT, exclude: ['**/testing/**'] }).toSorted()

@@ -1,10 +1,7 @@
 import { slug } from '../../lib/base/std/ids.ts'
 import { declareScenario } from '../../lib/runner/project/collect.ts'
-import {
-  conductScenario,
-  type ScenarioControl,
-  tearDownFile,
-} from '../../lib/runner/worker/conduct.ts'
+import { conductScenario, type ScenarioControl } from '../../lib/runner/worker/conduct.ts'
+import { tearDownFile } from '../../lib/runner/worker/take-down.ts'
 import { openRun, runOfFile } from '../../lib/runner/run/run.ts'
 import type { ScenarioOptions } from '../../lib/base/model/scenario.ts'
 

@@ -96,6 +96,7 @@ export const SUITES: Readonly<Record<string, readonly string[]>> = {
   'test/replays/': [],
   'test/benches/large-cluster/': ['test/runs/large-cluster'],
   'test/runs/': [],
+  'test/under-load/': [],
   'test/topology/': [],
   'test/verdicts/': [],
   'tools/': [PACKAGE],

@@ -101,3 +101,21 @@ function isOfFault(event: LoggedEvent, injected: LoggedEvent): boolean {
   const named = event.data?.['customName'] ?? event.data?.['fault'] ?? event.text
   return event.subject === injected.subject && (names.length === 0 || names.includes(named))
 }
+
+/** The event that tells of a hold by `underLoad`. It comes at the scenario's end, after the matchers. */
+export const HELD = 'clients.held'
+
+const holdSchema = z.object({
+  /** The time that the hold has added, on the run's clock. */
+  fromMs: z.number(),
+  untilMs: z.number(),
+  /** The operations that the scenario expected to be down until the heal. */
+  expected: z.array(z.object({ zone: z.string(), kind: z.enum(['writes', 'reads']) })),
+})
+export type Hold = z.infer<typeof holdSchema>
+
+export function holdsOf(events: readonly LoggedEvent[]): Hold[] {
+  return events.flatMap(
+    ({ kind, data }) => (kind === HELD && holdSchema.safeParse(data).data) || [],
+  )
+}

@@ -89,6 +89,8 @@ const zoneServiceSchema = z.object({
     .exactOptional(),
   /** The same as `outages` from the beginning of the heal; absent if there was none. */
   outagesAfterHeal: outagesSchema.exactOptional(),
+  /** The part of an expected outage that `underLoad` added by its hold. The goal `rto` leaves it out. */
+  heldMs: z.object({ writes: z.number(), reads: z.number() }).exactOptional(),
   /**
    * How many of the due operations left no record, because the client died or could not be asked.
    * All other fields count them as unanswered. Absent if there are none, and before 0.5.0.
@@ -254,6 +256,8 @@ export const faultNumbersSchema = z.object({
   lostZones: z.array(z.string()).readonly().exactOptional(),
   /** Empty if there were no clients. */
   zones: z.array(zoneServiceSchema).readonly(),
+  /** Set if `underLoad` has held it. */
+  wasHeld: z.literal(true).exactOptional(),
   /** Set if clients ran, but the scenario was cut short before it had their histories. */
   hasUnreadClients: z.literal(true).exactOptional(),
   /** The same for the clients of the application, if it had any. */

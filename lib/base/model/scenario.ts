@@ -217,6 +217,8 @@ export const scenarioResultSchema = withTitle(
       mayBeLoad: z.literal(true).exactOptional(),
       /** What was known before the fault, if a trial ended without its `zoneTest`. */
       risks: z.array(riskSchema).readonly().exactOptional(),
+      /** For a pass with faults: the high risks of the manifests that it has not tested. */
+      untestedRisks: z.array(riskSchema).readonly().exactOptional(),
       /** The shell command that repeats a failed or unknown scenario. Only the reports have it. */
       repeat: z.string().exactOptional(),
       details: scenarioDetailsSchema.exactOptional(),

@@ -152,6 +152,8 @@ export const BUDGETS = {
   clientsServed: 60_000,
   /** Clients to be served steadily again. It is longer than the default limit on downtime. */
   clientsSteady: 160_000,
+  /** The hold of a fault to end. No hold is longer than 15 minutes. */
+  faultHeld: 20 * 60_000,
   /** Clients in the zones have ended their running operations, and their histories are read. */
   clientsStop: 60_000,
   /** The time in which a run on another machine must renew its Lease. It does so every ten seconds. */

@@ -134,7 +134,7 @@ function databaseOptions(command: Command): Command {
       '--second-failure',
       'also restart a server during an outage, and let a zone return with empty disks',
     )
-    .option('--hold <time>', 'keep each zone down for this long, 15m at most: 90s, 10m', holdTime)
+    .option('--hold <time>', 'hold the faults of trials and underLoad: 90s, 15m at most', holdTime)
 }
 
 function scenarioOptions(command: Command): Command {

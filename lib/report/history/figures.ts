@@ -23,6 +23,8 @@ export const figureSchema = z.object({
   waitedMs: z.number().nonnegative().exactOptional(),
   /** For a downtime: the `downtimeMethod` of its result. */
   method: z.int().exactOptional(),
+  /** Set if `underLoad` held the fault. Before 0.7.0, it healed as soon as service was steady. */
+  wasHeld: z.literal(true).exactOptional(),
 })
 export type Figure = z.infer<typeof figureSchema>
 
@@ -48,7 +50,10 @@ export function observe(
     ? trialFigures(zoneTest.trial, byStops)
     : numbers.flatMap((fault, at) =>
         faultFigures(fault, byStops).map((figure) =>
-          within(`fault-${at + 1}`, at === 0 ? '' : `fault ${at + 1}: `, figure),
+          within(`fault-${at + 1}`, at === 0 ? '' : `fault ${at + 1}: `, {
+            ...figure,
+            ...(fault.wasHeld && { wasHeld: true }),
+          }),
         ),
       )
   const withMethod = (figure: Figure): Figure =>
@@ -266,7 +271,7 @@ export function idsOf({ id }: Figure): string[] {
 }
 
 export function isMeasuredAlike(one: Figure, other: Figure): boolean {
-  return one.id === other.id && one.method === other.method
+  return one.id === other.id && one.method === other.method && one.wasHeld === other.wasHeld
 }
 
 /** Turns the sentence about a figure that looks worse than one of another method into a note. */

@@ -162,3 +162,21 @@ test.for([
   expect(series.length).toBeGreaterThan(2)
   expect(series.map(({ usual }) => usual)).toEqual(series.map(({ now }) => now.value))
 })
+
+test('a fault that is held is no worse than one that was not, but can be worse than another held one', () => {
+  const night = (seconds: number, held = {}): ScenarioResult[] => {
+    const phases = [
+      { phase: 'steady-state', atMs: seconds * 1000, deltaMs: 0, evidence: '' },
+    ] as const
+    return [
+      { ...redResult, outcome: 'pass', numbers: [{ startedAtMs: 0, phases, zones: [], ...held }] },
+    ]
+  }
+  const nights = [
+    night(12),
+    night(12),
+    ...[70, 70, 200].map((one) => night(one, { wasHeld: true })),
+  ]
+  expect(eachNight(nights).map(({ worse }) => worse.length)).toEqual([0, 0, 0, 0, 1])
+  expect(compareRuns(nightRun(1, nights[1]!), nightRun(2, nights[2]!)).worse).toEqual([])
+})

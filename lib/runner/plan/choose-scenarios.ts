@@ -70,7 +70,6 @@ export function chooseScenarios(all: readonly ScenarioInfo[], params: Params): C
   const flags = Object.entries({
     '--keep-going': keepGoing,
     '--zone': zone,
-    '--hold': hold,
     '--quick': quick,
     '--partition': partition,
     '--sick-zone': sickZone,
@@ -82,6 +81,8 @@ export function chooseScenarios(all: readonly ScenarioInfo[], params: Params): C
       hint: 'Use --manifests PATH without a filter, tier or tags, or a filter like cassandra/each-zone.',
     })
   }
+  if (hold !== undefined && !choice.selected.some(hasFaults))
+    throw new PreflightError('--hold is for faults, and no chosen scenario has one.')
   const selected = zone === undefined ? choice.selected : firstTurns(choice.selected, 1)
   const lost = choice.selected.find(
     (info) => params.filters.includes(info.id) && !selected.includes(info),
@@ -90,6 +91,10 @@ export function chooseScenarios(all: readonly ScenarioInfo[], params: Params): C
     throw new PreflightError(`With --zone there is only one outage, so ${lost.id} can't run.`)
   const ordered = answersFirst(selected, choice.answersFor)
   return { ...choice, selected: withHold(ordered, { holdMs: hold, quick }) }
+}
+
+function hasFaults({ options: { eachZone, faults = [] } }: ScenarioInfo): boolean {
+  return eachZone ?? faults.length > 0
 }
 
 /** The trials must get a fresh deployment, not one that another scenario has changed. */
@@ -109,7 +114,7 @@ export function answersFirst(
 const LONG_OUTAGE_SECONDS = 300
 
 /**
- * Adds `--hold` and the long outage to the trials' times, from which all estimates are made.
+ * Adds `--hold` and the long outage to the scenarios' times, from which all estimates are made.
  * With `--quick`, a partition usually takes the place of the last outage.
  */
 export function withHold(
@@ -132,7 +137,7 @@ export function withHold(
     }
     const isLong = !quick && info === usual.findLast(({ file }) => file === info.file)
     const seconds = Math.max(Math.ceil(holdMs / 1000), isLong ? LONG_OUTAGE_SECONDS : 0)
-    if (!info.options.eachZone || seconds === 0) return info
+    if (!hasFaults(info) || seconds === 0) return info
     const typicalSeconds = (info.options.typicalSeconds ?? 0) + seconds
     return { ...info, options: { ...info.options, typicalSeconds } }
   })

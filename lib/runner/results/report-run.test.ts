@@ -9,7 +9,10 @@ import { kubeconfigFor } from '../../cluster/kube/testing/api-server.ts'
 import { createRun, type Run } from '../run/run.ts'
 import { conductScenario, type ScenarioControl } from '../worker/conduct.ts'
 import { reportRun } from './report-run.ts'
-import { withoutResult } from './results.ts'
+import { assembleResults, withoutResult } from './results.ts'
+import { DataLossError, InconclusiveError } from '../../base/model/errors.ts'
+import { faultSummary } from '../../report/fault-summary.ts'
+import { readRun } from '../../report/read-run.ts'
 
 const scenarioNamed = (name: string) => ({
   id: `db/file/${name}`,
@@ -22,7 +25,7 @@ const seen = { check: 'seen', verdict: 'true', summary: 'It was seen.', examined
 const doubt = { check: 'awaited', verdict: 'unknown', summary: 'An await is missing.' } as const
 
 /** A run of two scenarios that change nothing, so its cluster needs no objects. */
-async function newRun(): Promise<Run> {
+async function newRun(selected: Run['selected'] = [one, two]): Promise<Run> {
   const out = await mkdtemp(join(tmpdir(), 'zonefall-report-run-'))
   const server = createServer((_, response) => response.writeHead(404).end()).listen(0, '127.0.0.1')
   await once(server, 'listening')
@@ -45,7 +48,7 @@ async function newRun(): Promise<Run> {
       ...lists,
     },
     options: { tier: 'full', keep: false, manifests: {}, require: [] },
-    selected: [one, two],
+    selected,
     supervisor: { pid: 1, startTicks: '0', bootId: '' },
     clusterUid: '',
     lockKey: '',
@@ -130,3 +133,29 @@ test.for([1, 2])('a run that is stopped after %i passes is not green', async (co
     results: [{ outcome: 'pass' }, { outcome: 'unknown', reason: whyStopped }],
   })
 })
+
+test('a run that was killed during a fault has injected it', async () => {
+  const run = await newRun([{ ...one, options: { tags: [], faults: ['drain-zone'] } }])
+  const about = { scenario: one.id, subject: 'zone/a', data: { fault: 'drain-zone' } }
+  for (const [atMs, kind] of ['clients.started', 'fault.planned', 'fault.injected'].entries())
+    run.timeline.emit({ ...about, kind, atMs })
+  const ofCleanUp = await assembleResults(run.dir, run, [], 'it was killed')
+  for (const results of [ofCleanUp, (await readRun(run.dir)).summary.results])
+    expect(faultSummary(results)).toMatchObject([{ isInjected: true, hadClients: true }])
+})
+
+test.for([undefined, new InconclusiveError('Too few answers.')])(
+  'a check before the verdict fails a scenario that ended with %s',
+  async (error) => {
+    const run = await newRun([one])
+    const ended = conductScenario(run, one, async (control) => {
+      control.evidence(seen)
+      control.beforeVerdict?.(() => {
+        throw new DataLossError('Writes were lost.')
+      })
+      if (error) throw error
+    })
+    await expect(ended).rejects.toThrow('Writes were lost.')
+    expect(await assembleResults(run.dir, run, [], '')).toMatchObject([{ outcome: 'fail' }])
+  },
+)

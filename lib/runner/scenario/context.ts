@@ -20,6 +20,7 @@ import { isOwn, notOwnError, type OwnDeployment } from './deployment/ownership.t
 import { existingOf } from './deployment/read-setup.ts'
 import type { FaultState } from './faults/fault-state.ts'
 import type { WatchedPod } from './pods/watched-pod.ts'
+import { noteRisks } from './note-risks.ts'
 import type { Seams } from './seams.ts'
 import { takeLeftDeployment } from './deployment/left-deployment.ts'
 import { awaitImagesOnDisk } from './deployment/fresh-images.ts'
@@ -274,6 +275,7 @@ export class ScenarioContext implements DatabaseContext, AsyncDisposable {
     await this.run.timeline.span('step', { text: 'prove steady state' }, () =>
       proveSteadyState(this, deployment),
     )
+    await noteRisks(this.control, deployment)
   }
 
   /**

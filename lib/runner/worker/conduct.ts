@@ -1,11 +1,6 @@
 import type { V1Node } from '@kubernetes/client-node'
 import { basename, join } from 'node:path'
-import {
-  CleanupError,
-  InconclusiveError,
-  ScenarioTimeoutError,
-  UnmetNeedError,
-} from '../../base/model/errors.ts'
+import { InconclusiveError, ScenarioTimeoutError, UnmetNeedError } from '../../base/model/errors.ts'
 import type { FaultNumbers } from '../../base/model/fault-numbers.ts'
 import { FREEZE_EVIDENCE } from '../../base/model/freeze.ts'
 import type { Risk } from '../../base/model/risk.ts'
@@ -23,9 +18,8 @@ import { slug } from '../../base/std/ids.ts'
 import { NdjsonAppender } from '../../base/std/ndjson.ts'
 import { redactData } from '../../base/std/redact.ts'
 import { within } from '../../base/std/poll.ts'
-import { fileStem } from '../project/collect.ts'
 import { collectCluster } from './collect-logs.ts'
-import { dueWithFile, type Kept } from './due-with-file.ts'
+import { healScenario } from './take-down.ts'
 import { judgeGoals, missedGoal, unmeasuredGoals } from '../../verdict/scenario/goals.ts'
 import { asJudged, type CausedFault } from '../../verdict/scenario/proof.ts'
 import { placeOfCall } from './check-calls.ts'
@@ -35,11 +29,11 @@ import { outcomeOfError, outcomeOfEvidence, type VerdictFields } from './outcome
 import { RUN_FILES, type Run } from '../run/run.ts'
 import { whyStopped } from '../run/run-stop.ts'
 import { inScenario } from '../run/timeline.ts'
-import { undoAll } from '../undo/undo.ts'
 import { whySkipped } from '../project/unmet-needs.ts'
 import { ScenarioTrace } from './details/trace.ts'
 import { withCustomNames } from '../../base/model/custom-fault.ts'
 import { hasFailedBy, missedLossGoal, showsLoss, withoutBlame } from './spoiled.ts'
+import { untestedRisks } from '../../verdict/scenario/untested-risks.ts'
 
 /** The engine's objects and functions for a scenario's body. */
 export interface ScenarioControl {
@@ -60,6 +54,10 @@ export interface ScenarioControl {
   zoneTest(test: ZoneTest): void
   /** Keeps what is known before a trial's fault, in case the trial gives no `zoneTest`. */
   risks?(found: readonly Risk[]): void
+  /** Notes the risks of the manifests. A pass names the high ones that it has not tested. */
+  risksToTest?(found: readonly Risk[]): void
+  /** Registers a check that follows the body, unless that has failed. It throws to fail the scenario. */
+  beforeVerdict?(check: () => void): void
   /**
    * Makes the scenario unknown, because its fault has ended behind its back. A failure until
    * `heldAtMs`, by default now, still counts. So do lost data and a failed trial.
@@ -106,6 +104,7 @@ export async function conductScenario(
     })
   let zoneTest: ZoneTest | undefined
   let risks: readonly Risk[] | undefined
+  let risksToTest: readonly Risk[] = []
   let thrown: { readonly error: unknown } | undefined
   const trace = new ScenarioTrace((text) =>
     run.timeline.emit({ kind: CONSOLE, scenario: info.id, text }),
@@ -116,6 +115,8 @@ export async function conductScenario(
   ): ScenarioResult => {
     const details = trace.details(thrown)
     const isStopped = verdict.outcome === 'unknown' && whyStopped(run) !== undefined
+    const toTest = verdict.outcome === 'pass' && !zoneTest ? risksToTest : []
+    const untested = untestedRisks(toTest, { evidence, numbers }, run.options.accept)
     const result = redactData<ScenarioResult>(
       {
         id: info.id,
@@ -130,6 +131,7 @@ export async function conductScenario(
         evidence: asJudged({ evidence, faults }),
         ...(numbers.length === 0 ? {} : { numbers }),
         ...(zoneTest ? { zoneTest } : risks && { risks }),
+        ...(untested.length > 0 && { untestedRisks: untested }),
         downtimeMethod: DOWNTIME_METHOD,
         startedAtMs,
         durationMs: Math.round(run.timeline.nowMs() - startedAtMs),
@@ -178,6 +180,7 @@ export async function conductScenario(
     let spoiled: InconclusiveError | undefined
     const faultUndos: (() => Promise<void>)[] = []
     const whenHealed: (() => Promise<void>)[] = []
+    const lastChecks: (() => void)[] = []
     // What a body sees after its time limit may be the heal, or the next scenario.
     const control: ScenarioControl = {
       run,
@@ -204,6 +207,8 @@ export async function conductScenario(
       undoAtEnd: (undo) => void faultUndos.unshift(undo),
       whenHealed: (work) => void whenHealed.push(work),
       risks: (found) => void (risks = found),
+      risksToTest: (found) => void (risksToTest = found),
+      beforeVerdict: (check) => void lastChecks.push(check),
       spoil: (error, heldAtMs = Infinity) => {
         if (!isAbandoned() && !hasFailedBy(evidence, heldAtMs)) spoiled = error
       },
@@ -222,6 +227,14 @@ export async function conductScenario(
       // It may explain the error, but must not replace it.
       await noteGrowth(held).catch(() => undefined)
       if (verdict.outcome !== 'skipped') thrown = { error }
+    }
+    try {
+      // A spoiled scenario keeps a failure only for lost writes, so it must look for them.
+      if ((verdict.outcome !== 'fail' || spoiled) && !verdict.foreign && !showsLoss(thrown?.error))
+        for (const check of lastChecks) check()
+    } catch (error) {
+      verdict = outcomeOfError(error)
+      thrown = { error }
     }
     const isProven = showsLoss(thrown?.error) || zoneTest?.trial.survived === false
     if (spoiled && !isProven) {
@@ -291,30 +304,6 @@ function hasFrozen({ journal }: Run, { id }: ScenarioInfo): boolean {
 }
 
 /**
- * Undoes all changes that a file's scenarios share, and those that they left. Waits until it is
- * done.
- *
- * @param kept default: by the run's `--keep`
- *
- * @throws CleanupError that lists the changes that could not be undone
- */
-export async function tearDownFile(
-  run: Run,
-  file: string,
-  kept: Kept = run.options.keep ? 'all' : 'nothing',
-): Promise<void> {
-  const stem = fileStem(file)
-  const due = dueWithFile(run.journal.pending(), file, kept)
-  if (due.length === 0) return
-  const failures = await run.timeline.span(
-    'teardown',
-    { scenario: stem, text: `Take down ${stem}` },
-    () => undoAll(run, due),
-  )
-  if (failures.length > 0) throw cleanupError(failures)
-}
-
-/**
  * Appends to `results.ndjson` and waits until it is on the disk, so that no reported result is
  * lost.
  */
@@ -359,29 +348,4 @@ async function measureFaults(
     // The span has recorded the error. Only goals depend on the numbers.
     return undefined
   }
-}
-
-async function healScenario(
-  run: Run,
-  id: string,
-  faultUndos: readonly (() => Promise<void>)[],
-): Promise<CleanupError | undefined> {
-  const due = run.journal
-    .pending()
-    .filter(({ scenario, scope }) => scenario === id && scope === 'scenario')
-  if (due.length === 0 && faultUndos.length === 0) return undefined
-  const failures = await run.timeline.span('heal', { text: `Heal what ${id} broke` }, async () => {
-    // The journal's order holds across faults: a node gets its power back before its taint goes.
-    const left = await undoAll(run, due)
-    for (const undo of faultUndos) await undo()
-    return left
-  })
-  return failures.length > 0 ? cleanupError(failures) : undefined
-}
-
-function cleanupError(failures: readonly { text: string; error: unknown }[]): CleanupError {
-  return new CleanupError(failures.map(({ text }) => text).join(' '), {
-    cause: failures[0]?.error,
-    hint: 'npx zonefall cleanup tries again.',
-  })
 }

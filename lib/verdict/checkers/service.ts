@@ -16,6 +16,7 @@ import { judgeDowntime } from './phase-outages.ts'
 import { type Phase, type PhaseName, phasesToCheck } from './phases.ts'
 import { starvedOperations } from './starved.ts'
 import { badBeforeFault, BY_CHANCE, isSteadyAt, STEADY_NS } from './steady-service.ts'
+import { judgeLateHarm } from './late-harm.ts'
 
 /** What a scenario expects of its clients' service. */
 export interface ServiceClaim extends Omit<AvailabilityExpectation, 'zone' | 'phase' | 'alsoIn'> {
@@ -36,6 +37,8 @@ interface Clock {
   readonly clockUncertaintyNs: number
   /** All phases that the clients lived through. */
   readonly phases: readonly Phase[]
+  /** When the hold of `underLoad` ended, if service was not steady then. */
+  readonly gaveUpNs?: number | undefined
 }
 
 type Result = Judgement<AvailabilityEvidence>
@@ -108,6 +111,13 @@ export function phasesOfClaim(
   return all.filter(({ name, isStillActive }) => name === phase || (lasts && isStillActive))
 }
 
+/** Whether a claim is about the time just before this moment. */
+export function covers(phases: readonly Phase[], claim: ServiceClaim, atNs = -Infinity): boolean {
+  return phasesOfClaim(phases, claim).some(
+    ({ fromNs, untilNs }) => fromNs < atNs && atNs <= untilNs,
+  )
+}
+
 function judgeRecords(
   records: readonly OperationRecord[],
   claim: ServiceClaim,
@@ -125,7 +135,12 @@ function judgeRecords(
   const latency = maxP99Ms < Infinity ? [judgeLatency(own, covered, clock.phases, maxP99Ms)] : []
   // If all operations break a limit, those of one group need not be named again.
   const limits = together.verdict === 'false' ? [together] : [together, ...alone.filter(isNotTrue)]
-  const parts = [...limits, ...downtime, ...latency]
+  // A claim with a share says itself how many operations may fail.
+  const mustLast = (claim.minRatio ?? claim.maxRatio) === undefined
+  const { phases, gaveUpNs = 0 } = clock
+  const late =
+    mustLast && covers(phases, claim, gaveUpNs) ? judgeLateHarm(own, phases, gaveUpNs) : []
+  const parts = [...late, ...limits, ...downtime, ...latency]
   const doubts =
     phase === undefined ? unfinished(own, covered, clock.phases, downtime.length > 0) : []
   const verdict = worst([

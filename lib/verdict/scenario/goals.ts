@@ -91,7 +91,10 @@ function recoveries(
     ended.includes(zone) && !held.has(zone) && asked.some((other) => !ended.includes(other.zone))
   return asked.flatMap((zone) =>
     KINDS.flatMap((kind): Measure[] => {
-      const found = recoveryOf(kind, zone, held.has(zone.zone), rtoMs)
+      // The other zones count from the heal.
+      const heldMs = (held.has(zone.zone) && zone.heldMs?.[kind]) || 0
+      const found = recoveryOf(kind, zone, held.has(zone.zone), rtoMs + heldMs)
+      const besides = heldMs > 0 ? `, besides the ${formatDuration(heldMs)} of the hold` : ''
       // The client sent no operations of this kind.
       if (found.holds && !zone.proven && !downtimeOf([zone], kind)) return []
       const hasLimit = found.holds !== undefined || !isExcused(zone)
@@ -100,7 +103,7 @@ function recoveries(
           of: zone.zone,
           what: `downtime of ${application.includes(zone) ? "the application's " : ''}${kind}`,
           ...found,
-          ...(hasLimit && { limit: `at most ${formatDuration(rtoMs)}` }),
+          ...(hasLimit && { limit: `at most ${formatDuration(rtoMs)}${besides}` }),
         },
       ]
     }),

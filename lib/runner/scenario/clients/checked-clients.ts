@@ -3,6 +3,20 @@ import type { OperationRecord } from '../../../base/model/operation.ts'
 import type { ScenarioContext } from '../context.ts'
 import type { OperationGroup } from '../../../verdict/checkers/operation-groups.ts'
 import type { FaultRecord } from '../faults/fault-record.ts'
+import type { ServiceClaim } from '../../../verdict/checkers/service.ts'
+
+/** What `underLoad` and the matchers of its clients tell each other. */
+export interface LoadNotes {
+  /** It is also the default of the matchers. */
+  readonly downUntilHeal: OperationGroup | boolean
+  /** The limit of each wait for steady service. */
+  readonly waitMs: number
+  /** When the hold ended, if service was not steady then. */
+  gaveUpNs?: number
+  /** What the scenario has claimed of the service. */
+  readonly claims: ServiceClaim[]
+  isLossMeasured?: true
+}
 
 /** What checks need of `Clients`. */
 export interface CheckedClients {
@@ -18,7 +32,7 @@ export interface CheckedClients {
   readonly lastReadsAtMs: number
   /** The schema or keyspace of zonefall's tables; undefined if the clients write elsewhere. */
   readonly dataName: string | undefined
-  readonly downUntilHeal?: OperationGroup | boolean
+  readonly notes?: LoadNotes | undefined
   /** Where the clients run, and the faults that were over before they came. */
   readonly places: {
     readonly agents: readonly { readonly zone: string; readonly node: string | undefined }[]

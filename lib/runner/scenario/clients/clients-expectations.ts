@@ -141,9 +141,10 @@ export class ClientsExpectations extends Expectations {
 
   /**
    * Counts the acknowledged inserts that were lost, for a fault that takes more replicas than the
-   * database promises to survive; see `measuredLoss`.
+   * database promises to survive. The loss then doesn't fail the scenario, unless it misses the goal `rpo`.
    */
   async toHaveTheirLossMeasured(): Promise<void> {
+    if (this.#clients.notes) this.#clients.notes.isLossMeasured = true
     const enough = { minAcknowledged: MIN_ACKNOWLEDGED }
     await this.check(['clients’ loss is measured', 'measure what was lost'], DataLossError, () =>
       this.#ofLastReads(measuredLoss(judgeDurability(this.#clients, MIN_ACKNOWLEDGED), enough)),
@@ -157,7 +158,7 @@ export class ClientsExpectations extends Expectations {
    */
   async toHaveBeenAvailableIn(zones: Zones, options: AvailableOptions = {}): Promise<void> {
     const { database } = await this.#clients.context.deployment()
-    for (const claim of claimsOf(database, options, this.#clients.downUntilHeal)) {
+    for (const claim of claimsOf(database, options, this.#clients.notes?.downUntilHeal)) {
       const when = claim.phase ?? (claim.fromHeal ? 'after the heal' : 'throughout')
       await this.#served(`are served ${when}`, zones, claim, options)
     }
@@ -267,6 +268,8 @@ export class ClientsExpectations extends Expectations {
     given: object,
   ): Promise<void> {
     const claim = { ...options, zones: this.#names(zones) }
+    const { notes } = this.#clients
+    notes?.claims.push(claim)
     const only = [claim.of, claim.fault && `fault ${claim.fault}`].filter(Boolean).join(', ')
     const what = only === '' ? verb : `${verb} (${only})`
     const step = `${what} in ${claim.zones.join(', ')}`
@@ -276,7 +279,7 @@ export class ClientsExpectations extends Expectations {
         claim.fromHeal ?? ['recovering', 'after'].includes(claim.phase ?? ''),
       )
       const judgement = nameBrokenLimits(claim, given, (one) =>
-        checkService(records, one, { clockUncertaintyNs, phases }),
+        checkService(records, one, { clockUncertaintyNs, phases, gaveUpNs: notes?.gaveUpNs }),
       )
       const examined = judgement.evidence.zones
         .filter((row) => claim.zones.includes(row.zone) && row.phase === provingPhase(claim))

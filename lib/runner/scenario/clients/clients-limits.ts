@@ -81,6 +81,8 @@ export function nameBrokenLimits<Result extends Judgement>(
   const result = judge(claim)
   if (result.verdict !== 'false') return result
   const none = Object.fromEntries(LIMITS.map((name) => [name, undefined]))
+  // Late harm refutes a claim with any limits.
+  if (judge({ ...claim, ...none }).verdict === 'false') return result
   const names = LIMITS.filter((name) => name in claim)
     .filter((name) => judge({ ...claim, ...none, [name]: claim[name] }).verdict === 'false')
     .map((name) => `${name in given ? 'the option' : 'the default of'} ${name}`)

@@ -11,6 +11,7 @@ import {
 import { zoneListSchema } from '../zones.ts'
 import { consistencySchema, replicationSchema } from '../../../base/model/cassandra-settings.ts'
 import { statementsSchema } from '../../../base/model/statements.ts'
+import { LONGEST_HOLD_MS } from '../../../base/model/choices.ts'
 
 const amount = amountSchema.optional()
 const share = shareSchema.optional()
@@ -39,6 +40,11 @@ export const LOAD_OPTIONS = {
 }
 
 const downUntilHeal = z.literal(['writes', 'reads', true, false]).optional()
+const holdSeconds = z
+  .number()
+  .min(0)
+  .max(LONGEST_HOLD_MS / 1000)
+  .optional()
 const host = z.string().min(1).optional()
 /** A database refuses those for which it has no setting. */
 const CHOICES = {
@@ -60,7 +66,10 @@ export function clientsCalls(
   )
   return {
     clientsInEveryZone: [0, options],
-    underLoad: [[body], { ...options, downUntilHeal, waitSeconds: secondsSchema.optional() }],
+    underLoad: [
+      [body],
+      { ...options, downUntilHeal, holdSeconds, waitSeconds: secondsSchema.optional() },
+    ],
   }
 }
 

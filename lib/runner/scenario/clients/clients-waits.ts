@@ -13,8 +13,10 @@ import {
   isSteadyAt,
 } from '../../../verdict/checkers/steady-service.ts'
 import type { CheckedClients } from './checked-clients.ts'
+import { TrialHistory } from '../../../verdict/trial/trial-history.ts'
 
-type RunningClients = Pick<CheckedClients, 'context' | 'nowNs' | 'recordsSoFar' | 'phases'>
+type RunningClients = Pick<CheckedClients, 'context' | 'nowNs' | 'recordsSoFar' | 'phases'> &
+  Partial<Pick<CheckedClients, 'readsMayLag'>>
 
 /** `untilServed` waits no longer than this for the next reads to be due. */
 const NEXT_DUE_WITHIN_NS = 15e9
@@ -73,37 +75,47 @@ function whenAllGroupsWereDue(schedules: readonly Schedule[], nowNs: number): nu
   return Math.max(nowNs, ...timesNs)
 }
 
-/** See `Clients.untilSteady`. */
+/** See `Clients.untilSteady`. It returns whether service became steady. */
 export async function untilSteady(
   clients: RunningClients,
   wait: {
     readonly zones: readonly string[]
     readonly of: OperationGroup | undefined
     readonly limitMs: number
+    /** Counts stale reads as failed, as the matchers will. */
+    readonly refusesStale?: boolean
   },
-): Promise<void> {
+): Promise<boolean> {
   const { zones, of, limitMs } = wait
   const { name, fromNs: changedNs = 0, seenNs = [] } = clients.phases().at(-1) ?? {}
   const fromNs = Math.max(changedNs, ...seenNs, clients.phases(true).at(-1)?.fromNs ?? 0)
   const look = (): boolean => {
     const nowNs = clients.nowNs()
-    const records = clients
-      .recordsSoFar()
-      .filter((one) => zones.includes(one.zone) && isOf(one, of))
+    const all = clients.recordsSoFar()
+    const records = all.filter((one) => zones.includes(one.zone) && isOf(one, of))
     // An operation without a record may still fail, so the time ends before the first recent one.
     const open = records.filter(
       ({ dueNs, error }) => error === NO_RECORD && dueNs > nowNs - REPORTED_WITHIN_NS,
     )
     const untilNs = Math.min(nowNs, ...open.map(({ dueNs }) => dueNs))
     const window = { fromNs, untilNs }
-    return isSteadyAt(records, window) && (name !== 'during' || hasEnoughAnswers(records, window))
+    // After an expected outage, the writes alone must prove that it is over.
+    const needed = records.filter(
+      (one) => name === 'during' || (name === 'after' && isOf(one, 'writes')),
+    )
+    if (!isSteadyAt(records, window) || !hasEnoughAnswers(needed, window)) return false
+    if (!wait.refusesStale) return true
+    return isSteadyAt(
+      new TrialHistory(all, clients.readsMayLag === true, false).marked(records),
+      window,
+    )
   }
   const isSteady = await pollOrLast(
     { what: 'steady service', budget: 'clientsSteady', budgetMs: limitMs },
     look,
     (answer) => answer,
   )
-  if (isSteady) return
+  if (isSteady) return true
   const text = `Service in ${zones.join(', ')} did not become steady within ${formatDuration(limitMs)}.`
   if (name === 'before') {
     const why = withErrors(`${text} No fault had begun.`, clients, zones, fromNs)
@@ -113,6 +125,7 @@ export async function untilSteady(
     kind: NOTICE,
     text: withErrors(text, clients, zones, fromNs),
   })
+  return false
 }
 
 function withErrors(

@@ -29,6 +29,7 @@ import {
   runNowNs,
 } from './install-clients.ts'
 import { tellLoss } from './measured-loss.ts'
+import type { LoadNotes } from './checked-clients.ts'
 
 /** Clients of the database in every zone, from their start to their stop. */
 export class Clients {
@@ -37,8 +38,8 @@ export class Clients {
   readonly #load: ClientsLoad
   readonly #database: Installed['database']
   readonly #places: Installed['places']
-  /** @internal What `underLoad` was told. It is the default of the matchers. */
-  downUntilHeal: OperationGroup | boolean = false
+  /** @internal Set by `underLoad`. */
+  notes: LoadNotes | undefined
   #histories: readonly ZoneHistory[] | undefined
   #stoppedAtMs: number | undefined
   #lastReadsAtMs = 0
@@ -325,7 +326,7 @@ export class Clients {
     return phasesOf(phaseEvents(this.context), { fromMs, untilMs }, endsAtReturn)
   }
 
-  async #step(text: string, work: () => Promise<void>): Promise<void> {
+  async #step(text: string, work: () => Promise<unknown>): Promise<void> {
     await this.context.run.timeline.span('step', { subject: this.subject, text }, work)
   }
 

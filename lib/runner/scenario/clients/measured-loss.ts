@@ -73,9 +73,21 @@ function checkerOptions(
 export function tellLoss(clients: CheckedClients): void {
   const { context, records, startedAtMs, subject = 'clients' } = clients
   if (!records.some((one) => isOf(one, 'writes'))) return
-  const judge = records.some(({ kind }) => kind === 'transfer') ? judgeBank : judgeDurability
-  const { verdict, summary, evidence } = judge(clients, 1)
-  const { counts, lostAcknowledged } = 'ledger' in evidence ? evidence.ledger : evidence
-  const data = { startedAtMs, ...(verdict !== 'unknown' && { counts, lostAcknowledged }) }
+  const { summary, count } = countLoss(clients)
+  const data = { startedAtMs, ...count }
   context.run.timeline.emit({ kind: LOSS_COUNTED, subject, text: summary, data })
+}
+
+/** @returns no `count` if the loss is not known */
+export function countLoss(clients: CheckedClients): {
+  readonly summary: string
+  readonly count?: Pick<DurabilityEvidence, 'counts' | 'lostAcknowledged'>
+} {
+  const judge = clients.records.some(({ kind }) => kind === 'transfer')
+    ? judgeBank
+    : judgeDurability
+  const { verdict, summary, evidence } = judge(clients, 1)
+  if (verdict === 'unknown') return { summary }
+  const { counts, lostAcknowledged } = 'ledger' in evidence ? evidence.ledger : evidence
+  return { summary, count: { counts, ...(lostAcknowledged && { lostAcknowledged }) } }
 }

@@ -3,7 +3,7 @@ import type { ForeignOperator } from '../../../discovery/recognition/operators.t
 import { refuseUnfit, workloadOf } from '../../../discovery/recognition/recognize.ts'
 import { accessTo } from '../../../discovery/recognition/shown-access.ts'
 import { fileStem } from '../../project/collect.ts'
-import { tearDownFile } from '../../worker/conduct.ts'
+import { tearDownFile } from '../../worker/take-down.ts'
 import { copiesOf, findNeeded } from '../../preflight/secrets/find-secrets.ts'
 import { NOTICE } from '../../../base/model/timeline.ts'
 import { neededObjects } from '../../preflight/secrets/needed-secrets.ts'

@@ -44,6 +44,7 @@ export async function causeFault<Params, Plan extends FaultPlan, Effect extends 
   let record: FaultRecord
   const faultContext = seams.faultContext({
     ...context.faultContext,
+    ...(faultState.load && { holdMs: faultState.load.holdMs }),
     events: recording(timeline, announced, () => record),
     timerMs: () => guards.outage.timerMs,
     confirm: () => guards.confirm(),
@@ -100,7 +101,7 @@ export async function causeFault<Params, Plan extends FaultPlan, Effect extends 
     const handle = printedAsFault(title, {
       ...active,
       heal: async (options) => {
-        if (record.state === 'active') await faultState.beforeHeal?.()
+        if (record.state === 'active') await faultState.load?.beforeHeal()
         const ended = await early.release()
         if (!ended && record.state !== 'healed')
           return record.heal('scenario', () => checkAndHeal(context, active, lasting, options))

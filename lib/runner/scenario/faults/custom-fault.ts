@@ -24,6 +24,8 @@ import { planRollout } from './roll-out.ts'
 import { planCode } from './run-code.ts'
 import { type InjectOptions, withOwnChanges } from './with-own-changes.ts'
 import { whyUnrestorable } from '../../preflight/outage/unhealable.ts'
+import { PodAccess } from '../pods/pod-access.ts'
+import { restartsBetween } from '../zone-test/restarts.ts'
 
 /** Causes a custom fault that the scenario has declared. */
 export async function causeCustomFault(
@@ -66,7 +68,12 @@ export async function causeCustomFault(
     ...changes.map((one) => pathOf({ kind: one.kind, name: one.name })),
     ...own.map((one) => one.subject),
   ].join(', ')
-  const whole = withOwnChanges(fault, own, code ?? options)
+  const whole = withOwnChanges(
+    fault,
+    own,
+    code ?? options,
+    code && (await watchProbes(context, options.target)),
+  )
   let isBack = own.length === 0
   context.atEnd(async () => {
     // Only a complete heal leaves the deployment fit for the next scenario.
@@ -79,6 +86,29 @@ export async function causeCustomFault(
     isBack ||= how?.waits !== false
   }
   return active
+}
+
+/**
+ * A restart may undo what a fault's code has done to a server. If a liveness probe has asked for it,
+ * that is the database's own answer, and the fault has lasted.
+ *
+ * @returns a function that says whether a probe has restarted the target, or without one any server
+ */
+async function watchProbes(
+  context: ScenarioContext,
+  target: unknown,
+): Promise<() => Promise<boolean>> {
+  const deployment = await context.deployment()
+  const { namespace } = deployment.workload
+  const before = await deployment.pods()
+  const named = [target, ...Object.values(target ?? {})].filter((one) => one instanceof PodAccess)
+  return async () => {
+    const { items } = await context.run.cluster.core.listNamespacedEvent({ namespace })
+    return restartsBetween(before, await deployment.pods(), items).some(
+      ({ pod, byProbe }) =>
+        byProbe && (named.length === 0 || named.some(({ name }) => name === pod)),
+    )
+  }
 }
 
 /**

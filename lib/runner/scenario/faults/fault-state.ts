@@ -5,8 +5,8 @@ import type { FaultRecord } from './fault-record.ts'
 /** What a scenario remembers around its faults. A database declares the fields that only it uses. */
 export interface FaultState {
   readonly caused: FaultRecord[]
-  /** Each heal waits for this. */
-  beforeHeal?: (() => Promise<unknown>) | undefined
+  /** Set while the body of `underLoad` runs. A fault's own timers must allow for its hold. */
+  load?: { readonly holdMs: number; beforeHeal(): Promise<unknown> } | undefined
   /** The watch of the latest fault that could harm a running database. */
   harmWatch:
     | { readonly harm: Cause | undefined; readonly volumes: readonly VolumeSeries[] }

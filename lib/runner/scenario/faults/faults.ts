@@ -53,7 +53,7 @@ export class FaultsFixture implements Record<FaultMethod, unknown> {
     return this.#onInstances(FAULTS['power-cut'], place)
   }
 
-  /** Marks a node without power as out of service. Heal this fault only after the power is back. */
+  /** Marks a node without power as out of service. */
   outOfService(pod: PodHandle) {
     const { node = '' } = pod.placement
     return causeFault(this.#context, FAULTS['out-of-service'], `node/${node}`, () =>

@@ -24,6 +24,7 @@ export function withOwnChanges(
   { name, creates = [] }: CustomFault,
   own: readonly OwnChange[],
   { proof }: InjectOptions,
+  hasProbeActed?: () => Promise<boolean>,
 ): Fault<CustomFault, PatchPlan> {
   const acts = async (): Promise<boolean> => {
     const answer: unknown = await proof?.()
@@ -74,7 +75,9 @@ export function withOwnChanges(
       return patchObject.endedEarly(context, plan, effect)
     },
     proveAgain: async () =>
-      !proof || (await acts()) ? undefined : `The proof of ${name} was false before the heal.`,
+      !proof || (await acts()) || (await hasProbeActed?.())
+        ? undefined
+        : `The proof of ${name} was false before the heal.`,
     revert: async () => {
       for (const change of own.toReversed()) await change.revert()
     },

@@ -76,12 +76,12 @@ export class AnyDatabaseFixture extends ZoneTestFixture {
     })
   }
 
-  /** Runs `body` while clients read and write, heals its faults, and returns the stopped clients. */
+  /** Runs `body` while clients read and write, holds and heals its faults, and returns the stopped clients. */
   async underLoad(
     body: LoadBody,
     options: ClientsOptions & UnderLoadOptions = {},
   ): Promise<Clients> {
-    return underLoad(await this.clientsInEveryZone(options), body, options)
+    return underLoad(this, body, options)
   }
 
   /**

@@ -19,6 +19,11 @@ test.for<[string, Partial<V1PodSpec>, number]>([
     { ...tolerates(20), ...probed({ periodSeconds: 30, failureThreshold: 8 }) },
     345,
   ],
+  [
+    'a patient readiness probe',
+    { containers: [{ name: 'db', readinessProbe: { failureThreshold: 40 } }] },
+    475,
+  ],
   ['a probe that hangs', probed({ timeoutSeconds: 60, failureThreshold: 10 }), 705],
   ['a probe that needs hours', probed({ failureThreshold: 1000 }), 900],
 ])('the long outage lasts past %s', ([, spec, seconds]) => {

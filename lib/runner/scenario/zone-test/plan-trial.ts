@@ -39,7 +39,7 @@ export interface SurviveOptions {
   readonly long?: boolean
 }
 
-/** Long enough for the usual failure detectors and probes to act. */
+/** Long enough for the usual failure detectors to act. */
 const SICK_MS = 90_000
 
 interface Setting {
@@ -51,13 +51,15 @@ interface Setting {
   readonly runOptions: Pick<RunOptions, 'goals' | 'holdMs'>
   /** The time in the dark that this trial needs, whatever `--hold` says. */
   readonly longMs?: number
+  /** What the probes need. A sick zone has no long trial that would wait for them. */
+  readonly usualHoldMs?: number
 }
 
 /** @throws UnmetNeedError if no other zone can have clients */
 export function planTrial(
   zone: string,
   options: SurviveOptions,
-  { zones, review, runOptions: { goals, holdMs = 0 }, longMs = 0 }: Setting,
+  { zones, review, runOptions: { goals, holdMs = 0 }, longMs = 0, usualHoldMs = 0 }: Setting,
 ): TrialPlan {
   const others = zones.filter((name) => name !== zone)
   const [next] = others
@@ -76,7 +78,7 @@ export function planTrial(
     ...(options.secondFailure && { secondFailure: options.secondFailure }),
     limitMs: goals?.rtoMs ?? limitMs ?? DEFAULT_RTO_MS,
     rpoMs: goals?.rpoMs ?? 0,
-    holdMs: Math.max(holdMs, longMs, isSick ? SICK_MS : 0),
+    holdMs: Math.max(holdMs, longMs, isSick ? Math.max(SICK_MS, usualHoldMs) : 0),
     hasOneWriter: review.primary !== undefined && !review.hasManyWriters,
     hasPrimary:
       !isSick && review.members.some((one) => one.pod === review.primary && one.zone === zone),

@@ -6,6 +6,7 @@ import { concludeAll } from '../checks.ts'
 import type { ScenarioContext } from '../context.ts'
 import { incompleteOldJobs } from '../copy/old-jobs.ts'
 import { existingOf } from '../deployment/read-setup.ts'
+import { usualHoldMs } from '../faults/hold-time.ts'
 import { resolveZones, type ZoneLike, zoneNameOf } from '../zones.ts'
 import { byDanger, type ZoneOutlook, zoneToPartition } from './choose-zone.ts'
 import { gatherOperators } from './gather-operators.ts'
@@ -118,6 +119,7 @@ export class ZoneTestFixture {
       review,
       runOptions: run.options,
       longMs: await this.#longMs(options),
+      usualHoldMs: usualHoldMs(review.layouts.now.pods),
     })
     const before = {
       zones: [...new Set([...this.#zones, ...members.flatMap((member) => member.zone ?? [])])],

@@ -1,0 +1,143 @@
+import type { OperationRecord } from '../../lib/base/model/operation.ts'
+import { ClientsExpectations } from '../../lib/runner/scenario/clients/clients-expectations.ts'
+import type { LoadParams } from '../../lib/runner/scenario/clients/clients-load.ts'
+import { untilSteady } from '../../lib/runner/scenario/clients/clients-waits.ts'
+import type { Clients } from '../../lib/runner/scenario/clients/clients.ts'
+import { phasesOf } from '../../lib/runner/scenario/clients/phases.ts'
+import {
+  type LoadBody,
+  underLoad,
+  type UnderLoadOptions,
+} from '../../lib/runner/scenario/clients/under-load.ts'
+import { found, record } from '../../lib/verdict/checkers/testing/records.ts'
+import { TrialHistory } from '../../lib/verdict/trial/trial-history.ts'
+import { standIn } from './made-up-cluster.ts'
+import type { Stage } from './played-scenario.ts'
+
+const ZONES = ['a', 'b']
+
+/** How the made-up database behaves. */
+export interface Model {
+  /** @param age the seconds since the first fault began, which is not healed yet */
+  readonly isDown?: (age: number, one: OperationRecord) => boolean
+  /** Set if a heal doesn't help. */
+  readonly staysDown?: true
+  /** Replicas show no write that was made during a fault, until its heal. */
+  readonly lags?: true
+  readonly losesWrites?: true
+}
+
+/** Clients that send five operations a second from each of two zones. */
+class PlayedClients {
+  readonly context
+  readonly places
+  readonly startedAtMs
+  readonly clockUncertaintyNs = 0
+  readonly readsMayLag = true
+  readonly checks: ClientsExpectations
+  records: OperationRecord[] = []
+  lastReadsAtMs = Infinity
+  readonly #sets = new Map<string, OperationRecord[]>()
+  readonly #stage
+  readonly #model
+  readonly #durationNs
+
+  constructor(stage: Stage, model: Model, { durationSeconds = 1800 }: LoadParams) {
+    this.#stage = stage
+    this.#model = model
+    this.#durationNs = durationSeconds * 1e9
+    this.context = stage.context
+    this.startedAtMs = stage.timeline.nowMs()
+    this.places = {
+      agents: ZONES.map((zone) => ({ zone, node: `node-${zone}` })),
+      healedBefore: stage.context.faultState.caused.filter(({ healer }) => healer),
+    }
+    this.checks = new ClientsExpectations(standIn(this))
+  }
+
+  get isRunning() {
+    return this.lastReadsAtMs === Infinity
+  }
+
+  async start() {}
+
+  nowNs() {
+    return (this.#stage.timeline.nowMs() - this.startedAtMs) * 1e6
+  }
+
+  phases(endsAtReturn = false) {
+    // On the virtual clock, no time has passed since the last event.
+    const untilMs = Math.min(this.lastReadsAtMs, this.#stage.timeline.nowMs() + 0.01)
+    return phasesOf(this.#stage.events, { fromMs: this.startedAtMs, untilMs }, endsAtReturn)
+  }
+
+  untilSteady({ zones = ZONES, timeoutSeconds = 160 }) {
+    return untilSteady(this, { zones, of: undefined, limitMs: timeoutSeconds * 1000 })
+  }
+
+  recordsSoFar() {
+    const untilNs = this.isRunning ? Math.min(this.nowNs(), this.#durationNs) : 0
+    while (this.records.length * 1e8 < untilNs) this.records.push(this.#next(this.records.length))
+    return this.records
+  }
+
+  async stop() {
+    if (!this.isRunning) return
+    const sentNs = this.nowNs() + 1e9
+    const all = this.recordsSoFar()
+    this.lastReadsAtMs = this.#stage.timeline.nowMs()
+    for (const [key, writes] of this.#sets) {
+      const kept = idsOf(writes.slice(this.#model.losesWrites ? 1 : 0))
+      all.push(
+        record({
+          kind: 'read-set',
+          zone: 'b',
+          key,
+          latest: true,
+          sentNs,
+          doneNs: sentNs + 1,
+          found: kept,
+        }),
+      )
+    }
+    this.records = new TrialHistory(all, true, false).marked(all)
+  }
+
+  #next(index: number): OperationRecord {
+    const sentNs = index * 1e8
+    const key = `k${index % 7}`
+    const kind = index % 3 === 0 ? 'read-set' : 'insert'
+    const one = record({ kind, index, key, zone: ZONES[index % 2]!, sentNs, doneNs: sentNs + 1e6 })
+    const { isDown, staysDown, lags } = this.#model
+    const atMs = this.startedAtMs + sentNs / 1e6
+    const fault = this.context.faultState.caused.find(
+      ({ beganAtMs, healedAtMs }) => beganAtMs <= atMs && (staysDown ?? atMs < healedAtMs),
+    )
+    const ageMs = atMs - (fault?.beganAtMs ?? atMs)
+    const writes = this.#sets.get(key) ?? []
+    const sent = kind === 'insert' ? { ...one, value: `${index}` } : one
+    if (fault && isDown?.(ageMs / 1000, one)) return { ...sent, outcome: 'fail', error: 'refused' }
+    if (kind === 'read-set')
+      return {
+        ...one,
+        found: idsOf(writes.filter((write) => !lags || write.sentNs < sentNs - ageMs * 1e6)),
+      }
+    this.#sets.set(key, [...writes, sent])
+    return sent
+  }
+}
+
+const idsOf = (writes: readonly OperationRecord[]) =>
+  found(...writes.map(({ value = '' }) => value))
+
+export type Options = Model & UnderLoadOptions & LoadParams
+
+/** The real `underLoad`, with clients of a made-up database. */
+export function load(stage: Stage, body: LoadBody, options: Options = {}): Promise<Clients> {
+  const clientsInEveryZone = async (given: Options) =>
+    standIn<Clients>(new PlayedClients(stage, options, given))
+  return underLoad({ context: stage.context, clientsInEveryZone }, body, {
+    waitSeconds: 20,
+    ...options,
+  })
+}

@@ -1,0 +1,1 @@
+export default process.env['RTO'] ? { goals: { rto: process.env['RTO'] } } : {}
