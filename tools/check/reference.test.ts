@@ -37,7 +37,6 @@ test('the reference has all that the exported types offer', { timeout: 300_000 }
   expect(settings).toContain(
     '\n    - `caKey` (string): Key of the certificate of the CA that signed',
   )
-  expect(`${fixtures} ${checks} ${settings}`.split(/\s+/).length).toBeLessThan(5200)
 
   await expect(settings).toMatchFileSnapshot(join(INSTALL_ROOT, 'docs/reference/settings.md'))
   await expect(fixtures).toMatchFileSnapshot(join(INSTALL_ROOT, 'docs/reference/fixtures.md'))

@@ -48,7 +48,7 @@ async function newRun(selected: Run['selected'] = [one, two]): Promise<Run> {
       ...lists,
     },
     options: { tier: 'full', keep: false, manifests: {}, require: [] },
-    selected,
+    selected: [...selected],
     supervisor: { pid: 1, startTicks: '0', bootId: '' },
     clusterUid: '',
     lockKey: '',
