@@ -6,9 +6,10 @@ import { drainNodes } from './drain-nodes.ts'
 
 test('a failed drain waits for the others, and names the nodes that are drained', async () => {
   await using folder = await mkdtempDisposable(join(tmpdir(), 'zonefall-drain-'))
-  const login = `if [ {id} = i-2 ]; then echo Permission denied >&2; exit 255; fi; sleep 0.2; touch "$0/{id}"`
+  const login = `if [ {id} = i-2 ]; then echo Permission denied >&2; exit 255; fi; sleep 0.2; touch "$0/{id}"
+nodetool() { echo 'Mode: DRAINED'; }; sync() { :; }; export -f nodetool sync; "$@"`
   const hosts = ['i-1', 'i-2', 'i-3'].map((instanceId) => ({ instanceId, address: '' }))
-  await expect(drainNodes({ command: ['sh', '-c', login, folder.path] }, hosts)).rejects.toThrow(
+  await expect(drainNodes({ command: ['bash', '-c', login, folder.path] }, hosts)).rejects.toThrow(
     /failed on i-2\. It has succeeded on i-1 and i-3\.\n.*Permission denied/,
   )
   expect(await readdir(folder.path)).toEqual(['i-1', 'i-3'])

@@ -24,6 +24,8 @@ export interface SourceNode {
   readonly startedAtMs?: number
   /** Absent when there is no way into the machine to ask. */
   readonly identity?: NodeIdentity
+  /** Why the command that asks for its identity has failed. */
+  readonly identityError?: string
   /** Whether its database runs and is not drained; absent when this is unknown. */
   readonly isServing?: boolean
 }

@@ -79,6 +79,11 @@ test('that there is no database is said of a machine whose processes can be seen
     // The script must look for something that is in every command line of Cassandra.
     await script('grep', `echo 'java -Dcassandra.jmx.local.port=7199' | /bin/grep "$1" "$2"`)
     expect(await asked()).toEqual({ isServing: true, uptimeSeconds })
+    await script('grep', 'echo a warning')
+    expect(await asked()).toEqual({ isServing: true, uptimeSeconds })
+    await script('grep', 'printf garbled')
+    expect(await asked()).toEqual({ isServing: undefined, uptimeSeconds: undefined })
+    await script('grep', 'exit 1')
     await script('cat', 'exit 1')
     expect(await asked()).toEqual({ isServing: undefined, uptimeSeconds: undefined })
   } finally {

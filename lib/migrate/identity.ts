@@ -1,5 +1,6 @@
 import { budgetMs } from '../base/std/budgets.ts'
-import type { NodeIdentity } from './facts.ts'
+import { messageOf } from '../base/std/message-of.ts'
+import type { NodeIdentity, SourceNode } from './facts.ts'
 import { type InstanceShell, runOn, type ShellHost } from './instance-shell.ts'
 import { withoutPackage } from './protections.ts'
 
@@ -21,15 +22,18 @@ const RUNS = `runs_here() {
   grep -qsE '[C]assandraDaemon|-[D]cassandra[.]' /proc/[0-9]*/cmdline
 }`
 
-/** Asks a machine's node for its identity; undefined when none answers. */
+/** Asks a machine's node for its identity, and keeps the reason if that fails. */
 export async function readIdentity(
   shell: InstanceShell,
   host: ShellHost,
-): Promise<NodeIdentity | undefined> {
+): Promise<Pick<SourceNode, 'identity' | 'identityError'>> {
   try {
-    return parseIdentity(await runOn(shell, host, IDENTITY_SCRIPT, budgetMs('nodeIdentity')))
-  } catch {
-    return undefined
+    const identity = parseIdentity(
+      await runOn(shell, host, IDENTITY_SCRIPT, budgetMs('nodeIdentity')),
+    )
+    return identity ? { identity } : {}
+  } catch (error) {
+    return { identityError: messageOf(error) }
   }
 }
 
@@ -54,13 +58,11 @@ export async function readServing(
     const { mode, uptimeSeconds } = identity
     return { isServing: mode !== 'DRAINED', uptimeSeconds }
   }
-  try {
-    const ask = `if runs_here; then echo runs; else echo none; fi\ncut -d ' ' -f 1 /proc/uptime`
-    const [runs, uptime] = (await runOn(shell, host, `${RUNS}\n${ask}`)).trim().split('\n')
-    return { isServing: runs === 'runs', uptimeSeconds: Number(uptime) }
-  } catch {
-    return { isServing: undefined, uptimeSeconds: undefined }
-  }
+  const ask = `if runs_here; then echo runs; else echo none; fi\ncut -d ' ' -f 1 /proc/uptime`
+  const answer = await runOn(shell, host, `${RUNS}\n${ask}`).catch(() => '')
+  const [, runs, uptime] = /^(runs|none)\n([\d.]+)$/m.exec(answer) ?? []
+  if (runs === undefined) return { isServing: undefined, uptimeSeconds: undefined }
+  return { isServing: runs === 'runs', uptimeSeconds: Number(uptime) }
 }
 
 /**

@@ -106,3 +106,8 @@ test.for([
   expect(judged(ring)).toEqual(findings)
   expect(judged(ring, { isWaived: true })).toEqual(findings)
 })
+
+test.for([true, false])('a refusal says why a node gave no answer (drain: %s)', (willDrain) => {
+  const silent = { ...node(1, 'running'), identityError: 'Permission denied' }
+  expect(judgeDrain([silent], { ...drain, willDrain })[0]?.text).toMatch(/\nPermission denied$/)
+})

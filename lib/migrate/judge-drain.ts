@@ -74,7 +74,7 @@ export function judgeDrain(source: readonly SourceNode[], drain: DrainFacts): Fi
     findings.push(
       refuse(
         'unasked',
-        `nodetool did not answer on ${namesOf(silent)}. The drain would fail there, after it has taken the other nodes out of service.`,
+        `nodetool did not answer on ${namesOf(silent)}. The drain would fail there, after it has taken the other nodes out of service.${firstErrorOf(silent)}`,
         'Check that the command of --on-instance can run "bash -s" on each instance without a prompt, and that "nodetool info" works in that shell. Then run the same command again.',
       ),
     )
@@ -82,12 +82,18 @@ export function judgeDrain(source: readonly SourceNode[], drain: DrainFacts): Fi
   if (!willDrain && unknown.length > 0) {
     findings.push({
       id: 'unasked',
-      text: `Nobody can ask ${namesOf(unknown)} whether its database serves: pods that start beside it would take its place.`,
+      text: `Nobody can ask ${namesOf(unknown)} whether its database serves: pods that start beside it would take its place.${firstErrorOf(unknown)}`,
       todo: 'Use --on-instance to say how a command is run there, make it work again, or stop the instances. Then run the same command again. If you know that no database serves there, add --undrained.',
       severity: isWaived ? 'warn' : 'refuse',
     })
   }
   return findings
+}
+
+/** One line is enough, because the nodes share their command. */
+function firstErrorOf(nodes: readonly SourceNode[]): string {
+  const [first] = nodes.flatMap(({ identityError }) => identityError ?? [])
+  return first === undefined ? '' : `\n${first}`
 }
 
 const namesOf = (nodes: readonly SourceNode[]): string =>

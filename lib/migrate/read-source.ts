@@ -68,8 +68,9 @@ async function sourceNode(
   const state = stateOf(instance)
   const host = { instanceId, address }
   const way = state === 'running' ? shell : undefined
-  const identity = way && (await readIdentity(way, host))
-  const { isServing, uptimeSeconds } = (way && (await readServing(way, host, identity))) ?? {}
+  const answer = way && (await readIdentity(way, host))
+  const { isServing, uptimeSeconds } =
+    (way && (await readServing(way, host, answer?.identity))) ?? {}
   const startedAtMs = Math.max(
     instance?.LaunchTime?.getTime() ?? 0,
     uptimeSeconds === undefined ? 0 : Date.now() - uptimeSeconds * 1000,
@@ -84,7 +85,7 @@ async function sourceNode(
     volumes,
     named,
     ...(volume === undefined ? {} : { volume }),
-    ...(identity === undefined ? {} : { identity }),
+    ...answer,
     ...(isServing === undefined ? {} : { isServing }),
   }
 }

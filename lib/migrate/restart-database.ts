@@ -15,7 +15,8 @@ export async function restartDatabase(
   restart: string,
   signal?: AbortSignal,
 ): Promise<void> {
-  const modeOf = async (): Promise<string | undefined> => (await readIdentity(shell, host))?.mode
+  const modeOf = async (): Promise<string | undefined> =>
+    (await readIdentity(shell, host)).identity?.mode
   if ((await modeOf()) === 'NORMAL') return
   await runOn(shell, host, restart, budgetMs('ringUp'))
   await until(

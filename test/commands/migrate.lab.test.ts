@@ -237,8 +237,10 @@ test('the command says what it would make, and refuses before anything is made',
   const refused = await migrate('run', '--template', 'data')
   expect(refused.code).toBe(3)
   expect(refused.stderr).toContain('It would create empty volumes and look healthy')
-  const unreachable = await migrate('run', '--on-instance', 'false')
-  expect(unreachable).toMatchObject({ code: 3, stderr: expect.stringContaining('did not answer') })
+  // Like "ssh -n", this command runs no script, and exits with 0.
+  const silent = await migrate('run', '--on-instance', 'true')
+  expect(silent).toMatchObject({ code: 3, stderr: expect.stringContaining('did not answer') })
+  expect(silent.stderr).toContain('must pass its standard input')
   const { items } = await cluster.core.listNamespace()
   expect(items.map(({ metadata }) => metadata?.name)).not.toContain('later')
 })
