@@ -12,7 +12,7 @@ import {
   survey,
   UNSURE,
 } from './small-databases.ts'
-import { ZONE_LABEL } from '../../lib/cluster/kube/volume-affinity.ts'
+import { inZones } from './member-objects.ts'
 
 const POD = { valueFrom: { fieldRef: { fieldPath: 'metadata.name' } } }
 const GROUP = {
@@ -163,30 +163,6 @@ describe('an all-clear needs members that can join', () => {
 })
 
 describe('one StatefulSet for each zone must make one cluster', () => {
-  const inZones = (
-    image: string,
-    containerOf: (zone: string) => object,
-    podOf?: (zone: string) => object,
-  ) =>
-    ['a', 'b', 'c'].flatMap((zone, at) =>
-      servers(image, containerOf(zone), {
-        pod: {
-          nodeSelector: { [ZONE_LABEL]: zone },
-          topologySpreadConstraints: [],
-          ...podOf?.(zone),
-        },
-      })
-        .slice(at === 0 ? 0 : 1)
-        .map((one) =>
-          one.kind === 'Service'
-            ? one
-            : Object.assign(one, {
-                metadata: { name: `db-${zone}` },
-                spec: Object.assign({}, one['spec'], { replicas: 1 }),
-              }),
-        ),
-    )
-
   test.for([
     ['db-a-0.db', 'shop', CLEAR],
     ['db-a-0.db,db-ZONE-0.db', 'shop', CLEAR],
@@ -314,6 +290,66 @@ describe('one StatefulSet for each zone must make one cluster', () => {
       const last = { command: ['garbd', '-a', PEERS, '-g', name] }
       const objects = inZones('team/mariadb-galera:11', (zone) => (zone === 'c' ? last : server))
       expect(await survey(objects)).toMatchObject({ doubt: expect.stringContaining('db-c-0') })
+    },
+  )
+
+  test('an arbitrator without a visible command is not taken for a server', async () => {
+    const shared = { MARIADB_GALERA_CLUSTER_NAME: 'shop', MARIADB_GALERA_CLUSTER_ADDRESS: PEERS }
+    const last = { name: 'garb', env: env({ ...shared, GALERA_GROUP: 'other' }) }
+    const objects = inZones('team/mariadb-galera:11', (zone) =>
+      zone === 'c' ? last : { env: env(shared) },
+    )
+    expect(await survey(objects)).toMatchObject({
+      doubt: expect.stringContaining('arbitrator db-c-0'),
+    })
+  })
+
+  test.for([
+    ['ON', CLEAR],
+    ['', UNSURE],
+  ])('a server with wsrep_on=%s that may also run garbd is %s', async ([value, result]) => {
+    const named = { wsrep_cluster_name: 'shop' }
+    const server = galera({ ...named, wsrep_on: value })
+    const garbd = `garbd -a ${PEERS} -g shop --sst backup`
+    const image = 'team/mariadb-galera:11'
+    const withLast = (last: object, pod = {}) =>
+      survey(
+        inZones(
+          image,
+          (zone) => (zone === 'c' ? last : galera(named)),
+          (zone) => (zone === 'c' ? pod : {}),
+        ),
+      )
+    const script = `if [ -e /arbiter ]; then exec ${garbd}; fi; exec mariadbd ${server.args.join(' ')}`
+    expect(await withLast(bash(script))).toMatchObject({ result })
+    const containers = [
+      { name: 'db', image, volumeMounts: dataMounts('mysql'), ...server },
+      { name: 'backup', image, ...bash(`while sleep 3600; do ${garbd}; done`) },
+    ]
+    expect(await withLast(server, { containers })).toMatchObject({ result })
+  })
+
+  test('names of clusters are compared letter by letter', async () => {
+    const objects = inZones('mariadb:11.8', (zone) =>
+      galera({ wsrep_cluster_name: zone === 'c' ? 'on' : 'ON' }),
+    )
+    expect(await survey(objects)).toMatchObject({ result: UNSURE })
+  })
+
+  test.for([
+    [{ wsrep_on: '' }, {}, UNSURE],
+    [{}, { wsrep_on: 'OFF' }, CLEAR],
+    [{}, { wsrep_cluster_address: 'gcomm://gone' }, CLEAR],
+    [{}, { wsrep_provider_options: 'pc.ignore_sb=true' }, CLEAR],
+  ] as const)(
+    'Galera with %j beside an empty StatefulSet with %j is %s',
+    async ([used, unused, result]) => {
+      const [, old] = inZones('mariadb:11.8', () => galera(unused))
+      const spec = Object.assign({}, old?.['spec'], { replicas: 0 })
+      const empty = { ...old, metadata: { name: 'db-old' }, spec }
+      expect(await survey([...inZones('mariadb:11.8', () => galera(used)), empty])).toMatchObject({
+        result,
+      })
     },
   )
 

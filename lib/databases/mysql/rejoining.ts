@@ -21,11 +21,7 @@ import type { Fact } from '../../base/model/fact.ts'
 export const ORACLE_LABEL = /^mysql\.oracle\.com\/cluster$/
 const OPERATOR_IMAGE = /^(mariadb|percona-xtradb-cluster|percona-server-mysql)-operator$/
 const ADDRESS = 'group_replication_local_address'
-const SHARED_IN_GROUP = [
-  'group_replication_group_name',
-  'group_replication_single_primary_mode',
-  'lower_case_table_names',
-]
+const SHARED_IN_GROUP = ['group_replication_group_name', 'lower_case_table_names']
 const CLUSTER_NAME = ['wsrep_cluster_name', 'galera_cluster_name']
 const GARBD = { programs: /^garbd$/ }
 const PEERS = { clientPort: mysqlFacts.port, fewest: 2 } as const
@@ -47,7 +43,7 @@ export function doubtAboutGroup(group: Layout, around: Surroundings): string | u
   const listsOf = (one: Configuration): Fact<string>[] => one.settings(MYSQLD).resolved(setting)
   return (
     doubtAboutPeers(group, around, { ...PEERS, setting, listsOf }) ??
-    doubtAboutShared(members, SHARED_IN_GROUP) ??
+    doubtAboutShared(members, SHARED_IN_GROUP, ['group_replication_single_primary_mode']) ??
     doubtAboutOwn(members, ['server_id', 'report_host', ADDRESS])
   )
 }
@@ -56,9 +52,16 @@ export function doubtAboutGalera(cluster: Layout, around: Surroundings): string 
   if (needsNoEvidence(cluster)) return undefined
   if (askEach(cluster, around, foundsAtFirst).filter(Boolean).length > 1)
     return 'With empty disks, several pods each start a cluster of their own. To settle it, let only one use --wsrep-new-cluster.'
-  const servers = cluster.parts.filter((part) => !arbitratorFlags(around.configOf(part))[0])
+  const arbitrators = cluster.parts.filter(
+    (part) =>
+      part.members.some((one) => !cluster.servers.includes(one)) ||
+      arbitratorFlags(around.configOf(part))[0],
+  )
+  // A workload may be both, because backups use garbd too.
+  const servers = cluster.parts.filter(
+    (part) => !arbitrators.includes(part) || mayRunServer(around.configOf(part)),
+  )
   const names = CLUSTER_NAME.flatMap((as) => cluster.config.settings(MYSQLD).resolved(as))
-  const arbitrators = cluster.parts.filter((part) => !servers.includes(part))
   const stranger = ofMembers(arbitrators, around, GARBD).find(([, one]) => {
     const group = one.only('group') ?? one.only('g')
     return names.length === 0 || names.some(({ value }) => value !== group?.value)
@@ -76,8 +79,15 @@ export function doubtAboutGalera(cluster: Layout, around: Surroundings): string 
       .filter(({ value }) => !/^(gcomm:\/\/)?$/.test(value))
   return (
     doubtAboutPeers(cluster, around, { ...PEERS, setting, listsOf }) ??
-    doubtAboutShared(members, [...CLUSTER_NAME, 'wsrep_on', 'wsrep_provider']) ??
+    doubtAboutShared(members, [...CLUSTER_NAME, 'wsrep_provider'], ['wsrep_on']) ??
     doubtAboutOwn(members, ['wsrep_node_address'])
+  )
+}
+
+function mayRunServer(workload: Configuration): boolean {
+  return (
+    workload.settings(MYSQLD).values('wsrep_cluster_address').length > 0 ||
+    workload.runs(/^(mysqld|mariadbd?)$/) !== undefined
   )
 }
 

@@ -14,7 +14,7 @@ export const FOUNDS_SECOND_CLUSTER: Rule = {
   find: ({ name, pitfalls, parts, members, around }) =>
     parts.flatMap((part): Finding[] => {
       const founder = pitfalls?.founder?.(around.configOf(part))
-      if (!founder || members.length < 2 || part.members.length === 0) return []
+      if (!founder || members.length < 2) return []
       const { setting, isForced } = founder
       if (founder.isUnclear) {
         const reason = `A script of ${name} may use ${setting}, and it is unclear whether it does so while other servers run.`

@@ -57,10 +57,13 @@ function rulesWith(own: readonly Rule[]): Rule[] {
 
 /** The risks of a database, the worst first, each with the object to change. */
 export function risksOf(
-  subject: DiscoveredDatabase,
+  database: DiscoveredDatabase,
   isWanted: (rule: Rule) => boolean = () => true,
 ): { risk: Risk; object: string }[] {
-  if (subject.members.length === 0) return []
+  // A workload without pods puts nothing at risk.
+  const [first, ...others] = database.parts.filter(({ members }) => members.length > 0)
+  if (!first) return []
+  const subject: DiscoveredDatabase = { ...database, parts: [first, ...others] }
   const { isPlanned } = subject.topology
   const losses = shownLosses(subject)
   const hazards = allHazards().map((hazard): Rule => ({

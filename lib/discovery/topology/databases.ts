@@ -270,7 +270,8 @@ function modeOf(system: System | undefined, config: Configuration): Fact<Mode> {
 function databaseOf({ system, name, parts, ...group }: Group, around: Surroundings): Database {
   const { kind, madeFor, shared } = parts[0]
   const { namespace } = shared
-  const config = configOfParts(parts, around)
+  const used = parts.filter((part) => part.members.length > 0)
+  const config = configOfParts(used.length > 0 ? used : parts, around)
   const found = modeOf(system, config)
   const hasTool = system?.failoverTool && around.named(system.failoverTool).length > 0
   const mayBePromoted = found.value.decides === 'fixed' && (madeFor !== undefined || hasTool)

@@ -12,7 +12,7 @@ export interface Layout {
   readonly parts: readonly [Part, ...Part[]]
   readonly mode: { readonly decides: Decider }
   readonly modeSource: Source
-  /** Of all parts. */
+  /** Of the parts that have pods, or of all if none has. */
   readonly config: Configuration
   readonly members: readonly Member[]
   /** Empty unless a majority decides. */

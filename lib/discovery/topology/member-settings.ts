@@ -15,10 +15,16 @@ export function ofMembers(parts: readonly Part[], around: Surroundings, as: Dial
   )
 }
 
-/** Members make one cluster only if they agree on these settings. */
-export function doubtAboutShared(members: ByMember, names: string[]): string | undefined {
-  for (const name of names) {
-    const [first = '', ...others] = members.map(([, one]) => valueOf(one, name))
+/** Members make one cluster only if they agree on these settings. Only `switches` have several spellings. */
+export function doubtAboutShared(
+  members: ByMember,
+  names: string[],
+  switches: string[] = [],
+): string | undefined {
+  for (const name of [...names, ...switches]) {
+    const [first = '', ...others] = members.map(([, one]) =>
+      valueOf(one, name, switches.includes(name)),
+    )
     const at = 1 + others.findIndex((one) => one !== first || OF_EACH_POD.test(one))
     if (at > 0)
       return `The objects don't show the same ${name} for ${members[0]?.[0]} and ${members[at]?.[0]}. To settle it, give all members the same.`
@@ -26,12 +32,11 @@ export function doubtAboutShared(members: ByMember, names: string[]): string | u
   return undefined
 }
 
-function valueOf(settings: Settings, name: string): string {
+function valueOf(settings: Settings, name: string, isSwitch: boolean): string {
   const possible = [settings.only(name) ?? settings.resolved(name)].flat().map(({ value }) => value)
-  return possible
-    .join()
-    .replace(/^(on|true)$/i, '1')
-    .replace(/^(off|false)$/i, '0')
+  const text = possible.join()
+  if (!isSwitch) return text
+  return text.replace(/^(on|true)$/i, '1').replace(/^(off|false)$/i, '0')
 }
 
 /** If members set one of these settings, such as an address, each needs its own value. */

@@ -37,6 +37,7 @@ export function doubtAboutPeers(
   if (nameless)
     return `Nothing shows that the name of ${nameless.name} in ${setting} resolves. To settle it, write POD.SERVICE, where SERVICE is the StatefulSet's serviceName and a headless Service that selects the pod.`
   const named = database.parts.flatMap((part) => {
+    if (part.members.length === 0) return []
     const workload = around.configOf(part)
     const texts = listsOf(workload).flatMap((list) => valuesOf(list, workload))
     // Without a list, a member knows only itself.
