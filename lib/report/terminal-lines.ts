@@ -82,8 +82,8 @@ export function markedLines(
 }
 
 /**
- * The lines of a finished scenario: its title and time, and its figures if it passed. The end of the
- * run explains the others.
+ * The lines of a finished scenario: its title and time, and its figures if it passed. The others get
+ * their reason, and the end of the run explains them.
  */
 export function resultLines(result: ScenarioResult, style: LineStyle): string[] {
   const [mark, colour] = MARKS[result.outcome]
@@ -93,8 +93,9 @@ export function resultLines(result: ScenarioResult, style: LineStyle): string[] 
   }
   const title = `${cutLine(result.title, MAX_TEXT)} (${formatDuration(result.durationMs)})`
   const lines = markedLines(mark, title, style, { mark: colour })
-  if (result.outcome !== 'pass') return lines
-  return [...lines, ...figureLines(result, style)]
+  if (result.outcome === 'pass') return [...lines, ...figureLines(result, style)]
+  const reason = cutLine(result.reason ?? 'No reason was given.', MAX_TEXT)
+  return [...lines, ...markedLines('', reason, style, { indent: 4, text: colour })]
 }
 
 /** A scenario's details, the effects of its faults, and the numbers of its charts. */

@@ -68,6 +68,19 @@ it.each<[NodeJS.ProcessEnv, boolean, boolean]>([
   expect(terminalMode({ stream: new PassThrough() }, env)).toEqual({ isTTY: false, color: false })
 })
 
+describe.for<Partial<ReporterOptions>>([
+  { isTTY: true },
+  { isTTY: false },
+  { isTTY: false, detail: 'story' },
+])('with %j', (options) => {
+  it.for(['fail', 'unknown'] as const)('prints the reason for %s at once', (outcome) => {
+    const { reporter, lines } = screen(options)
+    reporter.scenarioFinished({ ...sampleResults[1]!, outcome, reason: 'The table exists.' })
+    expect(lines().at(-1)).toBe('    The table exists.')
+    reporter.finish(sampleSummary)
+  })
+})
+
 describe('in CI', () => {
   it('writes one line per event, and no control characters', () => {
     const { reporter, raw } = screen({ isTTY: false })
@@ -128,7 +141,8 @@ describe.each([false, true])('with isTTY %s', (isTTY) => {
     const { reporter, lines } = screen({ isTTY, columns: 200 })
     play(reporter)
     const text = lines().join('\n')
-    expect(text.split('1 of 23 acknowledged rows is missing')).toHaveLength(2)
+    // Once beside the result, and once at the end.
+    expect(text.split('1 of 23 acknowledged rows is missing')).toHaveLength(3)
     expect(text.split('Look at commitlog_sync')).toHaveLength(2)
     expect(text).toContain('→ Look at commitlog_sync')
     expect(text).toContain('✘ every acknowledged row reads back at QUORUM: 22 of 23')
