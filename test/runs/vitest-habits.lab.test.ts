@@ -8,10 +8,22 @@ import { Supervision } from '../benches/supervision.ts'
 test('a skip injects nothing, a hang is healed at its limit, and hooks run around each', async () => {
   await using api = await startThreeZoneApiServer()
   await using supervision = await Supervision.open(api, 'habits')
-  const run = supervision.start(['habits/vitest'])
+  const run = supervision.start(['habits/failed-hook', 'habits/vitest'])
   expect({ code: await run.ended, output: run.output() }).toMatchObject({ code: 2 })
   const dir = join(supervision.out, 'latest')
-  const { results } = (await readRun(dir)).summary
+  const { summary } = await readRun(dir)
+  const results = summary.results.filter(({ id }) => id.startsWith('habits/vitest/'))
+  expect(summary.results.filter((one) => !results.includes(one))).toMatchObject([
+    {
+      outcome: 'unknown',
+      reason: expect.stringContaining('The table exists.'),
+      details: { output: 'afterAll' },
+    },
+    {
+      outcome: 'unknown',
+      reason: expect.stringContaining('beforeAll() failed: The table exists.'),
+    },
+  ])
   const hung = /time limit of 500 ms while it waited for cordonZone\(\) \(vitest.scenario.ts:\d+\)/
   expect(results).toMatchObject([
     { outcome: 'skipped', reason: 'its file skips it', skip: { kind: 'declared' } },

@@ -58,6 +58,8 @@ export interface FileState {
   mayBeAltered?: true
   /** Set once the file's `beforeAll` hooks have run, with the deployment that it had then. */
   prepared?: Pick<FileState, 'deployment'>
+  /** Set once a `beforeAll` hook has failed. It is the result of the file's later scenarios. */
+  hookFailure?: InconclusiveError
   /**
    * The error of a failed deployment. It is kept because not every scenario should try to deploy
    * again.
