@@ -12,8 +12,10 @@ import type { PodSet } from '../../../base/model/pod-set.ts'
 import { DATABASE_ROLE, ROLE_LABEL, RUN_LABEL } from '../../../base/model/run-label.ts'
 import type { PodPrediction } from '../../../cluster/probes/predict-volumes.ts'
 import { progressOf } from '../../../cluster/kube/pod-progress.ts'
+import { isNodeReady, readNodes } from '../../../cluster/kube/node-state.ts'
 import { isPodReady } from '../../../cluster/kube/pod-state.ts'
 import { type Placement, readPlacement } from '../../../cluster/probes/placement.ts'
+import { budgetMs } from '../../../base/std/budgets.ts'
 import { until, WaitTimeoutError } from '../../../base/std/poll.ts'
 import { CreationProblem, failedCreations, type UnmadePod } from './creation-problem.ts'
 import type { DatabaseTraits, ExecTarget } from './database-traits.ts'
@@ -202,10 +204,12 @@ export class Deployment<Database extends DatabaseTraits = DatabaseTraits> {
   /**
    * Waits until exactly this many pods exist and all are Ready.
    *
+   * @param kept the names of pods among them that may be in any state
    * @throws InconclusiveError that says what each pod was doing when time ran out, or as soon as
    *   one can't get ready any more
    */
-  async awaitReady(count = this.replicas): Promise<void> {
+  async awaitReady(total = this.replicas, kept: readonly string[] = []): Promise<void> {
+    const count = total - kept.length
     const names = setNames(this.workload)
     const { cluster, timeline } = this.#run
     const problem = new StartProblem()
@@ -218,16 +222,25 @@ export class Deployment<Database extends DatabaseTraits = DatabaseTraits> {
       told.add(about)
     }
     const placement = new StartPlacement(cluster, tell)
+    const beganMs = performance.now()
     const tellProgress = progressTeller(this.#run)
     try {
       await until(
         {
-          what: `${count === 1 ? '1 pod' : `${count} pods`} of ${names} to be Ready`,
+          what:
+            count === 0
+              ? `${names} to shrink`
+              : `${count === 1 ? '1 pod' : `${count} pods`} of ${names} to be Ready`,
           budget: 'statefulSetReady',
         },
         async () => {
-          const pods = await this.pods()
-          tellProgress(progressOf(pods, count))
+          const all = await this.pods()
+          const pods = all.filter(({ metadata }) => !kept.includes(metadata?.name ?? ''))
+          if (count === 0 && (await areRemoved(cluster, pods))) return true
+          const isDown = all.some((pod) => !pods.includes(pod) && !isPodReady(pod))
+          const isLate = performance.now() - beganMs > budgetMs('stateVisible')
+          if (isDown && isLate && pods.length !== count) tell(NOT_SCALED)
+          if (count > 0) tellProgress(progressOf(pods, count))
           const events = pods.length < count ? await failedCreations(cluster, this.workload) : []
           const unmade = creation.find(events, pods)
           const hopeless = [
@@ -246,7 +259,7 @@ export class Deployment<Database extends DatabaseTraits = DatabaseTraits> {
           for (const [container, text] of problem.passing(pods)) tell(text, container)
           for (const text of await slow.find(pods)) tell(text)
           const ready = pods.filter((pod) => isPodReady(pod)).length
-          return (ready === count && pods.length === count) || describePods(pods, unmade)
+          return (ready === count && pods.length === count) || describePods(all, unmade)
         },
       )
     } catch (error) {
@@ -257,6 +270,22 @@ export class Deployment<Database extends DatabaseTraits = DatabaseTraits> {
       })
     }
   }
+}
+
+const NOT_SCALED =
+  'While a pod is not Ready, Kubernetes scales its StatefulSet only with podManagementPolicy: Parallel.'
+
+/** On a node that is down, a deleted pod stays Terminating until the node returns. */
+async function areRemoved(
+  cluster: DeploymentRun['cluster'],
+  pods: readonly V1Pod[],
+): Promise<boolean> {
+  if (pods.some(({ metadata }) => metadata?.deletionTimestamp === undefined)) return false
+  const nodes = await readNodes(
+    cluster,
+    pods.flatMap(({ spec }) => spec?.nodeName ?? []),
+  )
+  return !nodes.some((node) => isNodeReady(node))
 }
 
 const READY_HINT = { hint: 'The events and logs of its pods are in the run’s logs folder.' }

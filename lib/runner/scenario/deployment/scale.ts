@@ -43,12 +43,14 @@ export function stepsTo({ sets }: Pick<Workload, 'sets'>, from: number, to: numb
  * Gives a database this many pods and waits until they are Ready.
  *
  * @param resize changes the size of one StatefulSet
+ * @param kept the names of the pods for which it doesn't wait
  */
 export async function scaleTo(
   deployment: Deployment,
   count: number,
   resize: (size: SetSize) => Promise<unknown>,
   { wait = true }: ScaleOptions = {},
+  kept: readonly string[] = [],
 ): Promise<void> {
   deployment.requireOwned()
   const { workload } = deployment
@@ -59,12 +61,13 @@ export async function scaleTo(
       await resize(size)
     }
     deployment.expected = step
-    if (wait) await deployment.awaitReady(step)
+    if (wait) await deployment.awaitReady(step, kept)
   }
 }
 
 /**
- * Sets the number of pods and waits until that many are Ready. The undo at the scenario's end
+ * Sets the number of pods. It waits only for those that it adds or removes, because a fault may have
+ * taken the others. If the number stays the same, it waits for all. The undo at the scenario's end
  * removes the added pods, but not their claims. The claims are deleted with the deployment.
  */
 export async function scaleDeployment(
@@ -73,7 +76,8 @@ export async function scaleDeployment(
   count: number,
   options: ScaleOptions = {},
 ): Promise<void> {
-  const { workload } = deployment
+  const { workload, expected } = deployment
+  const kept = expected === count ? [] : podsOf(workload, Math.min(expected, count))
   const { namespace } = workload
   const { cluster, journal, timeline } = context.run
   await timeline.span('step', { text: `scale ${setNames(workload)} to ${count}` }, () =>
@@ -91,6 +95,7 @@ export async function scaleDeployment(
         )
       },
       options,
+      kept.map(({ name }) => name),
     ),
   )
 }
