@@ -143,6 +143,7 @@ test("a scenario's own queries and commands skip, and so do the pods that could 
     () => fixture.command(['PING']),
     () => fixture.connect({ pod }),
     () => fixture.primary(),
+    () => fixture.pod(0),
     () => fixture.pods(),
     () => fixture.otherPods(),
     () => pod.exec(['true']),

@@ -117,6 +117,7 @@ export const SECONDS: Readonly<Record<string, number>> = {
   'test/runs/isolated-zone.long.lab.test.ts': 1200,
   'test/runs/sick-zone.long.lab.test.ts': 900,
   'test/runs/slow-faults.long.lab.test.ts': 150,
+  'test/runs/authors-slips.long.lab.test.ts': 420,
   'test/runs/switchover.long.lab.test.ts': 1500,
   'test/runs/login.long.lab.test.ts': 1200,
   'tools/cgroup-v2/cgroup-v2.long.lab.test.ts': 1800,

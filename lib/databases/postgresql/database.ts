@@ -1,4 +1,3 @@
-import type { V1Pod } from '@kubernetes/client-node'
 import type { DatabaseContext } from '../../runner/scenario/database-context.ts'
 import type { Database } from '../../runner/scenario/database.ts'
 import type { Deployment } from '../../runner/scenario/deployment/deployment.ts'
@@ -38,13 +37,9 @@ export interface Roles {
   readonly position: string
 }
 
-/** Asks these servers, or else all, for their roles. @throws SqlError; InconclusiveError for one that doesn't answer */
-export async function readRoles(
-  context: DatabaseContext,
-  deployment: Deployment,
-  servers?: readonly V1Pod[],
-): Promise<Roles> {
-  const pods = (servers ?? (await deployment.pods())).map(({ metadata }) => metadata?.name ?? '')
+/** Asks all servers for their roles. @throws SqlError; InconclusiveError for one that doesn't answer */
+export async function readRoles(context: DatabaseContext, deployment: Deployment): Promise<Roles> {
+  const pods = (await deployment.pods()).map(({ metadata }) => metadata?.name ?? '')
   const facts = await Promise.all(
     pods.map(async (pod) => ({
       pod,

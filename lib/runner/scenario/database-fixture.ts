@@ -7,7 +7,8 @@ import type { ScenarioContext } from './context.ts'
 import type { Database } from './database.ts'
 import { limitDisruption } from './deployment/disruption-budget.ts'
 import { otherPods, type PodAccess } from './pods/pod-access.ts'
-import { type PodHandle, podHandles, podNamed } from './pods/pod-handle.ts'
+import { podAt } from './pods/pod-at.ts'
+import { type PodHandle, podHandles } from './pods/pod-handle.ts'
 import type { QueryOptions } from './queries/choose-server.ts'
 import { connect, inSession } from './queries/connect.ts'
 import type { Row, Rows, Session } from './queries/session.ts'
@@ -60,17 +61,12 @@ export abstract class DatabaseFixture {
     return this
   }
 
-  /**
-   * A pod as it is now, Ready or not. The first has the index 0. The call waits up to a minute for a
-   * missing pod, and for the node of one that `scaleTo` has added.
-   */
+  /** As `database.pod()`. After `scaleTo`, it also waits for an added pod's node. */
   async pod(index: number): Promise<PodHandle> {
-    const deployment = await this.context.ownDeployment()
-    await awaitMembers(deployment, [index])
-    return podNamed(this.context, deployment, deployment.podName(index))
+    return podAt(this.context, index)
   }
 
-  /** All pods, in the order of `pod(index)`. It waits for them in the same way. */
+  /** Each `pod(index)`, in order. */
   async pods(): Promise<PodHandle[]> {
     const deployment = await this.context.ownDeployment()
     return podHandles(this.context, deployment, await awaitMembers(deployment))
@@ -178,7 +174,7 @@ export abstract class DatabaseFixture {
     return withChecks(volumes, VolumesExpectations)
   }
 
-  /** Changes the number of replicas until the scenario ends. It waits until they are Ready, unless `wait` is false. */
+  /** Changes the number of replicas until the scenario ends. It waits for added or removed pods, unless `wait` is false. */
   async scaleTo(replicas: number, options: ScaleOptions = {}): Promise<void> {
     await scaleDeployment(this.context, await this.context.ownDeployment(), replicas, options)
   }

@@ -12,7 +12,7 @@ export function clusterOf([pod]: readonly V1Pod[]): string | undefined {
 }
 
 /** The pods to which the Service for writes leads, if they are Ready. */
-export function podsForWrites(pods: readonly V1Pod[]): string[] {
+function podsForWrites(pods: readonly V1Pod[]): string[] {
   return pods
     .filter(({ metadata }) => metadata?.labels?.['cnpg.io/instanceRole'] === 'primary')
     .map(({ metadata }) => metadata?.name ?? '')

@@ -2,9 +2,7 @@ import { z } from 'zod'
 import { amountSchema, formerMsSchema, withOptions } from '../../../base/model/call-options.ts'
 import { secondFailureSchema, zoneTrialSchema } from '../../../base/model/zone-trial.ts'
 import type { DatabaseCommand } from '../../../base/model/driver.ts'
-import { InconclusiveError } from '../../../base/model/errors.ts'
-import { pollOrLast } from '../../../base/std/poll.ts'
-import { timeLimitMs } from '../../worker/assertions/time-limit.ts'
+import { PreflightError } from '../../../base/model/errors.ts'
 import { loadDriver } from '../../../traffic/driver/load-driver.ts'
 import type { Clients } from '../clients/clients.ts'
 import type { LoadParams } from '../clients/clients-load.ts'
@@ -12,15 +10,22 @@ import { clientsCalls, RATE_OPTIONS } from '../clients/clients-options.ts'
 import type { ScenarioContext } from '../context.ts'
 import { proveSteadyState } from '../deployment/steady-state.ts'
 import { otherPods, type PodAccess } from '../pods/pod-access.ts'
-import { type PodHandle, podHandles, podNamed } from '../pods/pod-handle.ts'
+import { podAt } from '../pods/pod-at.ts'
+import { type PodHandle, podHandles } from '../pods/pod-handle.ts'
 import type { ClientChoices, TestedDatabase } from '../zone-test/tested-database.ts'
 import { setCount } from '../zone-test/trial-site.ts'
 import { ZoneTestFixture } from '../zone-test/zone-test-fixture.ts'
 import type { QueryOptions } from './choose-server.ts'
 import { connect, inSession } from './connect.ts'
 import { DatabaseExpectations } from './database-expectations.ts'
+import {
+  type Leaders,
+  PRIMARY_CALLS,
+  type PrimaryOptions,
+  primaryPod,
+  requireFailover,
+} from './primary.ts'
 import type { Row, Rows, Session } from './session.ts'
-import { notePrimary } from '../note-roles.ts'
 import { printAs } from '../../worker/details/printed-form.ts'
 import { setupOf } from '../deployment/read-setup.ts'
 import { zoneLikeSchema, zoneListSchema } from '../zones.ts'
@@ -55,7 +60,8 @@ export class AnyDatabaseFixture extends ZoneTestFixture {
       ...clientsCalls(CLIENTS_OPTIONS),
       survive: [[zoneLikeSchema], SURVIVE_OPTIONS],
       movePrimaryTo: [[zoneListSchema], {}],
-      primary: [0, { timeoutSeconds: z.number().optional() }],
+      ...PRIMARY_CALLS,
+      pod: [1, {}],
       pods: [0, {}],
       setUp: [1, {}],
     })
@@ -109,28 +115,28 @@ export class AnyDatabaseFixture extends ZoneTestFixture {
   }
 
   /** The pod that takes writes; where all do, their leader or any of them. It waits for a failover. */
-  async primary(options: Pick<QueryOptions, 'timeoutSeconds'> = {}): Promise<PodHandle> {
-    const deployment = await this.context.ownDeployment()
-    const driver = await loadDriver(deployment.database.facts)
-    const name = driver.openSession
-      ? await inSession(this.context, options, ({ pod }) => pod)
-      : await this.#leader(timeLimitMs('timeoutSeconds', options.timeoutSeconds, 'sqlQuery'))
-    return notePrimary(this.context, await podNamed(this.context, deployment, name))
+  async primary(options: PrimaryOptions = {}): Promise<PodHandle> {
+    return primaryPod(this.context, options, await this.#leaders())
   }
 
-  async #leader(budgetMs: number): Promise<string> {
-    const [leader, ...others] = await pollOrLast(
-      { what: 'the servers to name one primary', budget: 'sqlQuery', budgetMs, intervalMs: 1000 },
-      async () => (await this.#tested.leaders?.(this.context)) ?? [],
-      ({ length }) => length === 1,
-    )
-    if (leader !== undefined && others.length === 0) return leader
-    throw new InconclusiveError(
-      `The servers named no single primary within ${budgetMs / 1000} s.`,
-      {
-        hint: 'To wait longer, as for a failover, set timeoutSeconds.',
-      },
-    )
+  /** Waits for another primary, and fails after 15 minutes. */
+  async untilFailedOver(lost: PodHandle): Promise<void> {
+    // The primary of another shard would pass for the successor.
+    if (this.#tested.isSharded)
+      throw new PreflightError('untilFailedOver() needs a database without shards.')
+    await requireFailover(lost, await this.#leaders())
+  }
+
+  /** A driver that takes no queries may still know the servers' roles. */
+  async #leaders(): Promise<Leaders | undefined> {
+    const { database } = await this.context.ownDeployment()
+    if ((await loadDriver(database.facts)).openSession) return undefined
+    return async () => (await this.#tested.leaders?.(this.context)) ?? []
+  }
+
+  /** A pod, Ready or not, counted from 0. It waits a minute for a missing one. */
+  async pod(index: number): Promise<PodHandle> {
+    return podAt(this.context, index)
   }
 
   /** The other pods of the manifests that have these labels, such as an application's. */

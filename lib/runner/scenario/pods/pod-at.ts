@@ -1,0 +1,10 @@
+import type { ScenarioContext } from '../context.ts'
+import { awaitMembers } from '../deployment/await-members.ts'
+import { type PodHandle, podNamed } from './pod-handle.ts'
+
+/** The `pod(index)` of every database fixture. */
+export async function podAt(context: ScenarioContext, index: number): Promise<PodHandle> {
+  const deployment = await context.ownDeployment()
+  await awaitMembers(deployment, [index])
+  return podNamed(context, deployment, deployment.podName(index))
+}
