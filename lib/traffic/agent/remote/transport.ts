@@ -32,6 +32,8 @@ export interface AgentAddress {
 }
 
 const CALL_MS = 5000
+/** About the time in which a pod starts. An exec runs the agent's program a second time, which slows that start. */
+const PROXY_ONLY_MS = 6000
 
 /**
  * Repeats calls to an agent while it can't be reached, for a few seconds. They must be harmless if
@@ -52,12 +54,14 @@ export function untilReached<T>(calls: (attempt: number) => Promise<T>): Promise
 export async function reachAgent(cluster: Cluster, address: AgentAddress): Promise<Transport> {
   const proxy = proxyTransport(cluster, address)
   const exec = execTransport(cluster, address)
+  const execFromMs = performance.now() + PROXY_ONLY_MS
   try {
     return await poll(
       { what: `agent ${address.pod} to answer`, budget: 'podReady', intervalMs: 250 },
       async () => {
         const answers = new Map<Transport, true | string>()
         for (const way of [proxy, exec, proxy]) {
+          if (way === exec && performance.now() < execFromMs) break
           answers.set(way, await tryOut(way))
           // The agent may have come up after the proxy was tried: it is asked once more.
           if (way === proxy && answers.get(proxy) === true) {
