@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest'
+import { deletionOf } from '../../cluster/kube/changes.ts'
 import { borrowApiServer } from '../../cluster/kube/testing/borrow-api-server.ts'
 import { deletePod } from '../../faults/delete-pod.ts'
 import { faultContextOf } from '../scenario/fault-context.ts'
@@ -59,5 +60,37 @@ test("no deletion of the run's pods grants more time than the clean-up waits", a
     .toEqual([])
   for (const name of ['db-0', 'db-1'])
     await core.deleteNamespacedPod({ namespace, name, gracePeriodSeconds: 0 })
+  expect(await undone).toEqual([])
+})
+
+test('pods that are undone in a row end together, but none ends ahead of another undo', async () => {
+  await using api = await borrowApiServer()
+  await api.addNode('a1', 'a')
+  const run = await startRun(api)
+  const { core } = run.cluster
+  const spec = { nodeName: 'a1', containers: [{ name: 'c', image: 'none' }] }
+  const create = (name: string): Promise<unknown> =>
+    core.createNamespacedPod({ namespace, body: { metadata: { name }, spec } })
+  const remove = (name: string): Promise<unknown> =>
+    core.deleteNamespacedPod({ namespace, name, gracePeriodSeconds: 0 })
+  const ending = async (): Promise<string[]> => {
+    const { items } = await core.listNamespacedPod({ namespace })
+    return items.flatMap(({ metadata }) => (metadata?.deletionTimestamp ? metadata.name! : []))
+  }
+  for (const name of ['early', 'map', 'a', 'taken', 'b']) {
+    const undo = deletionOf(name === 'map' ? 'ConfigMap' : 'Pod', namespace, name)
+    await run.journal.change({ scenario: 's', action: name, undo }, async () =>
+      name === 'map' ? undefined : create(name),
+    )
+  }
+  // Somebody else's pod has this name now.
+  await remove('taken')
+  await create('taken')
+
+  const undone = undoAll(run, run.journal.pending())
+  for (const names of [['a', 'b'], ['early']]) {
+    await expect.poll(ending, SOON).toEqual(names)
+    for (const name of names) await remove(name)
+  }
   expect(await undone).toEqual([])
 })

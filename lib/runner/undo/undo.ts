@@ -13,6 +13,7 @@ import { proveAccount } from './prove-account.ts'
 import { isNotYet, untilDone } from './not-yet.ts'
 import type { Timeline } from '../run/timeline.ts'
 import { inUndoOrder, kindOf } from './kinds.ts'
+import { deleteObject } from './objects.ts'
 import type { UndoTools } from './tools.ts'
 
 /** The data that an undo needs. A `Run` has all of it. */
@@ -136,6 +137,7 @@ async function undoEach(
                 siblings: () => siblingsOf(run.journal, change),
               }
               const undo = async (): Promise<void> => {
+                await endPodsTogether([change, ...queue], tools)
                 await kind.execute(change.undo, tools)
                 if (isProven || !aws?.isUsed) return
                 // In another account nothing is found either, and that proves nothing.
@@ -196,6 +198,17 @@ export async function takeBack(run: UndoContext, ids: readonly string[]): Promis
         ? 'npx zonefall cleanup tries again.'
         : 'The report lists what differs from before; correct that by hand.',
   })
+}
+
+/** Tells the pods at the head of the queue to end, so that the waits of their undos overlap. */
+async function endPodsTogether(queue: readonly PendingUndo[], tools: UndoTools): Promise<void> {
+  const requests: Promise<void>[] = []
+  for (const { undo, uid } of queue) {
+    if (undo.kind !== 'delete-object' || undo.objectKind !== 'Pod') break
+    requests.push(deleteObject({ ...undo, awaitGone: false }, { ...tools, uid }))
+  }
+  // Each pod's own undo tries again, and reports its error.
+  await Promise.allSettled(requests)
 }
 
 /**
