@@ -91,3 +91,12 @@ test('Jobs, and workloads on other nodes, are not awaited', () => {
     before,
   ])
 })
+
+test.for<[string, Look, Look, boolean]>([
+  ['a Deployment that still serves', web(2, [{}, {}]), web(2, [{}, AWAY]), true],
+  ['a Deployment that is down', web(2, [{}, {}]), web(2, [AWAY, AWAY]), false],
+  ['a Deployment with a volume', web(2, [{}, {}]), web(2, [{ claim: 'c' }, AWAY]), false],
+  ['a StatefulSet', db(), db({ b: AWAY }), false],
+])('whether the lag of %s is minor', ([, before, now, isMinor]) => {
+  expect(lagsOf(now, readinessOf(before, NODES, [], NOW), NOW)).toMatchObject([{ isMinor }])
+})

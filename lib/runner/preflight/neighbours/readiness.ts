@@ -22,6 +22,8 @@ export interface Lag {
   readonly name: string
   /** One sentence. */
   readonly text: string
+  /** Whether it is a Deployment without volumes that still has a Ready pod. */
+  readonly isMinor: boolean
 }
 
 /** A container that ends sooner than this, time after time, is Ready only between two crashes. */
@@ -81,7 +83,9 @@ export function lagsOf(
     const names = unready.map((pod) => pod.name)
     const which = names.length === 0 ? '' : ` (not ${firstFew(names, 3)})`
     const count = `${ready} Ready ${ready === 1 ? 'pod' : 'pods'}`
-    return [{ name, text: `The ${kind} ${name} has ${count} instead of ${needed}${which}.` }]
+    const text = `The ${kind} ${name} has ${count} instead of ${needed}${which}.`
+    const isMinor = kind === 'Deployment' && !hasVolumes(neighbour) && ready > 0
+    return [{ name, text, isMinor }]
   })
 }
 

@@ -17,8 +17,9 @@ import {
   readinessSchema,
 } from '../../preflight/neighbours/readiness.ts'
 import type { OutageFacts } from '../../preflight/outage/outage-facts.ts'
+import { whySkipped } from '../../project/unmet-needs.ts'
 import { clearMarks, markAtRisk } from '../../run/health-marks.ts'
-import { stopRun } from '../../run/run-stop.ts'
+import { stopRun, whyStopped } from '../../run/run-stop.ts'
 import type { ScenarioContext } from '../context.ts'
 import { existingOf } from '../deployment/read-setup.ts'
 import { outageFactsOf } from './outage-guard.ts'
@@ -55,21 +56,34 @@ export async function rememberReadiness(
 }
 
 /**
- * For the end of a scenario, once all its faults are healed.
+ * For the end of a scenario, once all its faults are healed. A minor lag may last through a scenario
+ * without faults, whose end then waits for it. Kubernetes takes a minute to replace the pods of a removed Node.
  *
  * @throws InconclusiveError if a neighbour doesn't recover
  */
 export async function requireNeighboursBack(context: ScenarioContext): Promise<void> {
-  if ((await readMemory(context)).isAwaited) await awaitReadiness(context)
+  if (!(await readMemory(context)).isAwaited) return
+  await awaitReadiness(context, { allowsMinor: isNextWithoutFaults(context) })
+}
+
+function isNextWithoutFaults({ run, control: { info } }: ScenarioContext): boolean {
+  const next = run.selected[run.selected.findIndex(({ id }) => id === info.id) + 1]
+  if (next?.file !== info.file) return false
+  if ((whyStopped(run) ?? whySkipped(next, run.target)) !== undefined) return false
+  const { faults = [], customFaults = [] } = next.options
+  return faults.length + customFaults.length === 0
 }
 
 /** @throws InconclusiveError if a neighbour doesn't become as Ready as it was */
-export async function awaitReadiness(context: ScenarioContext): Promise<Look> {
+export async function awaitReadiness(
+  context: ScenarioContext,
+  { allowsMinor = false }: { readonly allowsMinor?: boolean } = {},
+): Promise<Look> {
   const { before } = await readMemory(context)
   const { run } = context
   const beganMs = performance.now()
   const { look, left } = await awaitNone(context, 'neighboursBack', 'its pods Ready again', (now) =>
-    lagsOf(now, before, Date.now()),
+    lagsOf(now, before, Date.now()).filter(({ isMinor }) => !(allowsMinor && isMinor)),
   )
   const lost = lostBarePods(look, before)
   for (const { name } of lost) {
@@ -87,7 +101,7 @@ export async function awaitReadiness(context: ScenarioContext): Promise<Look> {
   if (before.length > 0)
     await writeMemory(context, {
       before: before.filter((one) => !lost.includes(one)),
-      isAwaited: false,
+      isAwaited: allowsMinor,
     })
   if (lagging.length === 0) return look
   await markAtRisk(run, lagging)

@@ -3,6 +3,7 @@ import { join } from 'node:path'
 import { afterAll, beforeAll, beforeEach, expect, onTestFinished, test } from 'vitest'
 import { parseAllDocuments } from 'yaml'
 import { notSeenHealthyIn } from '../../../base/model/journal.ts'
+import type { ScenarioInfo } from '../../../base/model/scenario.ts'
 import { BUDGETS } from '../../../base/std/budgets.ts'
 import {
   kubeconfigFor,
@@ -11,7 +12,7 @@ import {
   type TestApiServer,
 } from '../../../cluster/kube/testing/api-server.ts'
 import { existingManifest } from '../../preflight/rights/access-manifest.ts'
-import { statefulSet } from '../../preflight/testing/neighbours.ts'
+import { podIn, statefulSet } from '../../preflight/testing/neighbours.ts'
 import { whyStopped } from '../../run/run-stop.ts'
 import type { Run } from '../../run/run.ts'
 import { conduct, startRun, take } from './testing/cordon-as-outage.ts'
@@ -98,6 +99,36 @@ test('a neighbour that does not recover from the last fault stops the run, and i
   await expect(outcome).rejects.toThrow('has 2 Ready pods instead of 3 (not db-0)')
   expect(whyStopped(run)).toContain('shop/db did not recover')
   expect(atRisk()).toEqual(['shop/db'])
+})
+
+test('a Deployment that still serves may lag only while a scenario without faults follows', async () => {
+  const { core } = api.cluster
+  const { neighboursBack } = BUDGETS
+  Object.assign(BUDGETS, { neighboursBack: 2000 })
+  onTestFinished(() => void Object.assign(BUDGETS, { neighboursBack }))
+  for (const name of ['web-0', 'web-1']) {
+    const labels = { 'pod-template-hash': 'abc' }
+    const body = podIn('a', name, { of: ['ReplicaSet', 'web-abc'], labels })
+    await core.createNamespacedPod({ namespace, body })
+    await setReady(name, true)
+    onTestFinished(async () => {
+      await core.deleteNamespacedPod({ namespace, name, gracePeriodSeconds: 0 })
+    })
+  }
+  const followedBy = (more: Partial<ScenarioInfo['options']>): Run => {
+    const file = 'scenarios/own/own.scenario.ts'
+    const options = { tags: [], tier: 'full', ...more } as const
+    const ids = ['own/own/one', 'own/own/two']
+    return { ...run, selected: ids.map((id) => ({ id, file, title: '', options })) }
+  }
+  const outcome = await conduct(followedBy({}), async (context) => {
+    await take(context, 'a1')
+    await setReady('web-0', false)
+  })
+  expect(outcome).toBe('pass')
+  await expect(
+    conduct(followedBy({ faults: ['cordon-zone'] }), async () => undefined, { faults: [] }),
+  ).rejects.toThrow('shop/web did not recover')
 })
 
 test('a scenario that holds one zone gets no second one from a neighbour', async () => {
