@@ -92,8 +92,8 @@ for (const { name, ordinal, tier, hold, typicalSeconds } of RETURNS) {
           sameHostId: true,
           newAddress: true,
         })
-        await expect(cassandra).toBeUpAndNormal()
       })
+      await expect(cassandra).toBeUpAndNormal()
       await expect(victim).toBeKnownByName()
       await expect(later).toBeOnEveryReplica()
       await expect(regions).toHaveTheReplicas(replicas)
