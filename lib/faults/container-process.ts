@@ -1,11 +1,20 @@
 import type { V1ContainerStatus, V1Pod } from '@kubernetes/client-node'
 import { type Cluster, orAbsent } from '../cluster/kube/client/cluster.ts'
-import { probeInPod } from '../cluster/kube/streams/exec.ts'
+import { execInPod, probeInPod } from '../cluster/kube/streams/exec.ts'
 import { InconclusiveError } from '../base/model/errors.ts'
 import type { ContainerProcess } from '../base/model/journal.ts'
 import type { FaultPlan, FaultView } from './fault.ts'
+import { messageOf } from '../base/std/message-of.ts'
+import { poll } from '../base/std/poll.ts'
+import {
+  type ListedProcess,
+  parseProcesses,
+  PROCESS_SCRIPT,
+  type ProcessAction,
+  processCommand,
+} from './process-script.ts'
 
-/** The container whose process is meant; by default the pod's first. */
+/** The container whose processes are meant; by default the pod's first. */
 export interface ProcessParams {
   readonly pod: string
   readonly container?: string
@@ -14,35 +23,19 @@ export interface ProcessParams {
 export interface ProcessPlan extends FaultPlan, ContainerProcess {
   readonly node: string
   readonly image: string
-  /** Name of the program, as `/proc` has it. */
+  /** The number and the name of the container's first process. Without a look inside, 1 and the container's name. */
+  readonly pid: number
   readonly program: string
-  /**
-   * Start time in clock ticks since boot. It tells apart two processes that had the same number.
-   */
-  readonly startTicks: string
   readonly restartCount: number
-}
-
-/** A process as `/proc/PID/stat` shows it. */
-export interface ProcessState {
-  readonly program: string
-  /** `R`, `S`, `D`, `T`, `Z`, … */
-  readonly state: string
-  readonly startTicks: string
+  /** False if the image has no shell, or if the pod sees the processes of its node. */
+  readonly canLookInside: boolean
 }
 
 /**
- * Prints the number and the resident pages of each process except this shell, whose number is $$.
- */
-const LIST_PROCESSES =
-  'for d in /proc/[0-9]*; do p=${d#/proc/}; [ "$p" = $$ ] && continue; ' +
-  'read -r size rss rest < $d/statm && echo "$p $rss"; done 2>/dev/null'
-
-/**
- * Finds the database's process: the one that uses the most memory in its container.
+ * Finds the running container whose processes get the signal.
  *
  * @param verb beginning of the sentence that describes the fault: `Kill`
- * @throws InconclusiveError if there is none, or if the container can't be examined
+ * @throws InconclusiveError if there is none
  */
 export async function planProcess(
   { cluster, namespace }: FaultView,
@@ -59,70 +52,85 @@ export async function planProcess(
       `Pod ${params.pod} has no running container ${params.container ?? ''}.`,
     )
   }
-  const where = { namespace, pod: params.pod, container: spec.name }
-  const listed = await probeInPod(cluster, { ...where, command: ['sh', '-c', LIST_PROCESSES] })
-  const pid = largestProcess(listed.stdout)
-  const found = pid === undefined ? undefined : await readProcess(cluster, { ...where, pid })
-  if (pid === undefined || !found) {
-    throw new InconclusiveError(`No process of pod ${params.pod} was found: ${listed.stderr}`, {
-      hint: 'The container needs a shell to be looked into.',
-    })
-  }
-  return {
-    ...where,
-    subject: `pod/${params.pod}`,
-    text: `${verb} ${found.program} (process ${pid}) of pod ${params.pod}.`,
-    touches: [`pod/${params.pod}`],
+  const target = {
+    namespace,
+    pod: params.pod,
     uid,
+    container: spec.name,
     containerId: status.containerID,
-    pid,
+  }
+  const [first] = pod?.spec?.hostPID
+    ? []
+    : await actOnProcesses(cluster, target, 'list').catch(() => [])
+  return {
+    ...target,
+    subject: `pod/${params.pod}`,
+    text: `${verb} the processes of container ${spec.name} in pod ${params.pod}.`,
+    touches: [`pod/${params.pod}`],
     node,
     image: spec.image ?? '',
-    program: found.program,
-    startTicks: found.startTicks,
+    pid: first?.pid ?? 1,
+    program: first?.program ?? spec.name,
     restartCount: status.restartCount,
+    canLookInside: first !== undefined,
   }
-}
-
-/** The number of the process that uses the most memory, in the output of `LIST_PROCESSES`. */
-export function largestProcess(text: string): number | undefined {
-  const processes = text.split('\n').flatMap((line) => {
-    const [pid = 0, pages = 0] = line.split(' ').map(Number)
-    return pid > 0 ? [{ pid, pages }] : []
-  })
-  return processes.toSorted((a, b) => b.pages - a.pages)[0]?.pid
-}
-
-/** A process of a container; undefined if no process has that number. */
-export async function readProcess(
-  cluster: Cluster,
-  {
-    namespace,
-    pod,
-    container,
-    pid,
-  }: Pick<ContainerProcess, 'namespace' | 'pod' | 'container' | 'pid'>,
-): Promise<ProcessState | undefined> {
-  const { exitCode, stdout } = await probeInPod(cluster, {
-    namespace,
-    pod,
-    container,
-    command: ['cat', `/proc/${pid}/stat`],
-  })
-  return exitCode === 0 ? parseStat(stdout) : undefined
 }
 
 /**
- * Parses /proc/PID/stat. The program's name is in parentheses and may contain anything; the other
- * fields contain no spaces (proc(5)).
+ * Lists or signals the processes of a container, and returns them.
+ *
+ * @param signalPod the pod that does it from the node; by default the container does it itself
+ * @throws InconclusiveError if that failed
  */
-export function parseStat(text: string): ProcessState | undefined {
-  const program = /\((.*)\)/s.exec(text)?.[1]
-  const rest = text.slice(text.lastIndexOf(')') + 2).split(' ')
-  const [state, startTicks] = [rest[0], rest[19]]
-  return program === undefined || state === undefined || startTicks === undefined
-    ? undefined
-    : { program, state, startTicks }
+export async function actOnProcesses(
+  cluster: Cluster,
+  { namespace, pod, container, containerId }: ContainerProcess,
+  action: ProcessAction,
+  signalPod?: string,
+): Promise<ListedProcess[]> {
+  const where = signalPod ? { pod: signalPod, container: 'signal' } : { pod, container }
+  const command = processCommand(action, containerId, signalPod ? 'node' : 'inside')
+  const failure = (why: string): Error =>
+    new InconclusiveError(
+      `The processes of pod ${pod} could not be ${action === 'list' ? 'listed' : `sent ${action}`}: ${why}`,
+    )
+  const run = action === 'KILL' ? execInPod : probeInPod
+  const { exitCode, stdout, stderr } = await run(cluster, { namespace, ...where, command }).catch(
+    (error: unknown) => {
+      const said = messageOf(error)
+      throw said.includes(PROCESS_SCRIPT) ? failure(said.replace(PROCESS_SCRIPT, '…')) : error
+    },
+  )
+  // The shell may end with its container before it can report success.
+  if (exitCode === 0 || (action === 'KILL' && exitCode === KILLED_EXIT))
+    return parseProcesses(stdout)
+  throw failure(stderr.trim() || `The exit code was ${exitCode}.`)
+}
+
+/** A shell's exit code for SIGKILL: 128 + 9. */
+const KILLED_EXIT = 137
+
+/**
+ * Makes a call that needs the container, or returns undefined if the container has ended. A failed
+ * call is repeated, because the kubelet reports that end some seconds late.
+ */
+export function unlessEnded<T>(
+  cluster: Cluster,
+  target: ContainerProcess,
+  call: () => Promise<T>,
+): Promise<T | undefined> {
+  return poll<T | undefined>(
+    { what: `an answer about the processes of pod ${target.pod}`, budget: 'containerRestarted' },
+    async () => {
+      if (!(await sameContainer(cluster, target))) return { done: true, value: undefined }
+      try {
+        return { done: true, value: await call() }
+      } catch (error) {
+        if (!(error instanceof InconclusiveError)) throw error
+        return { done: false, seen: error.message }
+      }
+    },
+  )
 }
 
 /** The status of the plan's container, if it is still the same container. */

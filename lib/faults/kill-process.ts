@@ -1,60 +1,51 @@
 import { orAbsent } from '../cluster/kube/client/cluster.ts'
-import { InconclusiveError } from '../base/model/errors.ts'
 import { poll } from '../base/std/poll.ts'
 import {
   planProcess,
   type ProcessPlan,
   type ProcessParams,
-  readProcess,
   statusOfContainer,
 } from './container-process.ts'
 import type { Fault, FaultContext } from './fault.ts'
 import { keptPodsBack } from './kept-pods.ts'
-import { sendSignal, SIGNALLED } from './process-signal.ts'
+import { programsOf, survivorsOf } from './process-script.ts'
+import { listProcesses, sendSignal, type SignalEffect, SIGNALLED } from './process-signal.ts'
 import { cannotEndEarly } from './ended-early.ts'
 
 /**
- * Sends SIGKILL to the database's process. No shutdown hook runs, and the kubelet starts the
- * process again.
+ * Sends SIGKILL to all processes of the database's container. No shutdown hook runs, and the
+ * kubelet starts the container again.
  */
-export const killProcess: Fault<ProcessParams, ProcessPlan> = {
+export const killProcess: Fault<ProcessParams, ProcessPlan, SignalEffect> = {
   ...SIGNALLED,
   name: 'kill-process',
   does: 'kills the database in a pod that the run made',
   plan: (view, params) => planProcess(view, 'Kill', params),
-  inject: async (context, plan) => {
-    const { pod, pid, program } = plan
-    await context.log.change(
-      { action: `kill ${program} (process ${pid}) of pod ${pod}`, undo: { kind: 'none' } },
-      () => sendSignal(context, plan, 'KILL'),
-    )
-    return { changes: [] }
-  },
-  observe: async (context, plan) => {
+  inject: (context, plan) => sendSignal(context, plan, 'KILL', { kind: 'none' }),
+  observe: async (context, plan, effect) => {
     const seen = await poll(
-      { what: `the end of process ${plan.pid} of pod ${plan.pod}`, budget: 'containerRestarted' },
+      { what: `the end of the processes of pod ${plan.pod}`, budget: 'containerRestarted' },
       async () => {
-        const found = await lookFor(context, plan)
+        const found = await lookFor(context, plan, effect)
         return 'still' in found
           ? { done: false, seen: found.still }
           : { done: true, value: found.gone }
       },
     )
-    return { text: `${plan.program} of pod ${plan.pod} was killed: ${seen}.`, data: { seen } }
+    return { text: `The processes of pod ${plan.pod} were killed: ${seen}.`, data: { seen } }
   },
   endedEarly: cannotEndEarly,
   recovered: (context, { pod }) => keptPodsBack(context, [{ name: pod, containerIds: [] }]),
 }
 
-/**
- * Uses the kubelet's report of the container or, if that doesn't change, the process's start time.
- */
+/** Uses the kubelet's report of the container or, if PID 1 may live on, the list of its processes. */
 async function lookFor(
-  { cluster }: FaultContext,
+  context: FaultContext,
   plan: ProcessPlan,
+  { processes = [], isFromInside }: SignalEffect,
 ): Promise<{ gone: string } | { still: string }> {
-  const { namespace, pod, uid, container, containerId, restartCount, startTicks } = plan
-  const found = await orAbsent(cluster.core.readNamespacedPod({ namespace, name: pod }))
+  const { namespace, pod, uid, container, containerId, restartCount } = plan
+  const found = await orAbsent(context.cluster.core.readNamespacedPod({ namespace, name: pod }))
   if (found?.metadata?.uid !== uid) return { gone: 'the pod was replaced' }
   const status = statusOfContainer(found, container)
   if (!status) return { still: 'no status of the container' }
@@ -62,15 +53,13 @@ async function lookFor(
   if (status.containerID !== containerId || !status.state?.running) {
     return { gone: 'its container ended' }
   }
-  if (plan.pid === 1) return { still: 'the container runs on' }
-  try {
-    const now = await readProcess(cluster, plan)
-    return now?.startTicks === startTicks
-      ? { still: `it runs on, state ${now.state}` }
-      : { gone: now ? 'another one has its number' : 'there is none of its number' }
-  } catch (error) {
-    // The container may end during the request.
-    if (!(error instanceof InconclusiveError)) throw error
-    return { still: error.message }
-  }
+  if (!isFromInside || processes.length === 0) return { still: 'the container runs on' }
+  const now = await listProcesses(context, plan)
+  if (!now) return { gone: 'its container ended' }
+  const left = survivorsOf(processes, now)
+  if (left.length > 0) return { still: `still running: ${programsOf(left)}` }
+  // A first process that is ending takes the container with it, and the heal must see that.
+  return now[0]?.pid === 1 && now[0].state !== 'ending'
+    ? { gone: 'none but PID 1 lives on' }
+    : { still: 'the container is ending' }
 }

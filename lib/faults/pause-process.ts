@@ -1,86 +1,106 @@
-import { InconclusiveError } from '../base/model/errors.ts'
+import { setTimeout as delay } from 'node:timers/promises'
 import { poll, until } from '../base/std/poll.ts'
 import {
   planProcess,
   type ProcessPlan,
   type ProcessParams,
-  readProcess,
   sameContainer,
 } from './container-process.ts'
-import type { Fault, FaultContext } from './fault.ts'
+import type { Fault, FaultContext, Observation } from './fault.ts'
 import { keptPodsBack } from './kept-pods.ts'
-import { sendSignal, SIGNALLED } from './process-signal.ts'
+import { type ListedProcess, programsOf, survivorsOf } from './process-script.ts'
+import { listProcesses, sendSignal, type SignalEffect, SIGNALLED } from './process-signal.ts'
 import { orAbsent } from '../cluster/kube/client/cluster.ts'
 
 /**
- * Sends SIGSTOP to the database's process. It keeps its connections and answers nobody. A liveness
- * probe may kill the container because of this; the observation says which came first.
+ * Sends SIGSTOP to all processes of the database's container. The server keeps its connections and
+ * answers nobody. No timer ends the pause. A liveness probe may restart the container, which is the
+ * deployment's own answer to the fault, and so no early end.
  */
-export const pauseProcess: Fault<ProcessParams, ProcessPlan> = {
+export const pauseProcess: Fault<ProcessParams, ProcessPlan, SignalEffect> = {
   ...SIGNALLED,
   name: 'pause-process',
   does: 'pauses the database in a pod that the run made',
   plan: (view, params) => planProcess(view, 'Pause', params),
-  inject: async (context, plan) => {
-    const { namespace, pod, uid, container, containerId, pid, program } = plan
-    const { id } = await context.log.change(
-      {
-        action: `pause ${program} (process ${pid}) of pod ${pod}`,
-        undo: { kind: 'continue-process', namespace, pod, uid, container, containerId, pid },
-      },
-      () => sendSignal(context, plan, 'STOP'),
-    )
-    return { changes: [id] }
+  inject: (context, plan) => {
+    const { namespace, pod, uid, container, containerId } = plan
+    const target = { namespace, pod, uid, container, containerId }
+    return sendSignal(context, plan, 'STOP', { kind: 'continue-process', ...target })
   },
-  observe: async (context, plan) => {
-    const came = await poll(
-      { what: `process ${plan.pid} of pod ${plan.pod} to stand still`, budget: 'stateVisible' },
+  observe: (context, plan, { processes = [] }) =>
+    poll<Observation>(
+      { what: `the processes of pod ${plan.pod} to stand still`, budget: 'stateVisible' },
       async () => {
-        const state = await stateOf(context, plan)
-        return state === 'T' || state === 'killed'
-          ? { done: true, value: state }
-          : { done: false, seen: `state ${state}` }
-      },
-    )
-    return came === 'T'
-      ? { text: `${plan.program} of pod ${plan.pod} stands still.`, data: { state: 'T' } }
-      : {
-          text: `${plan.program} of pod ${plan.pod} was killed before it was seen to stand still.`,
-          data: { state: 'killed' },
+        const now = await listProcesses(context, plan)
+        if (!now) {
+          const text = `The container of pod ${plan.pod} ended before it was seen to stand still.`
+          return { done: true, value: { text, data: { state: 'killed' } } }
         }
-  },
+        const paused = survivorsOf(processes, now)
+        if (paused.length === 0 || paused.some(isAwake)) {
+          return { done: false, seen: `still running: ${programsOf(now.filter(isAwake))}` }
+        }
+        const text = `The processes of pod ${plan.pod} stand still: ${programsOf(paused)}.`
+        return { done: true, value: { text, data: { state: 'T' } } }
+      },
+    ),
   endsWithItsPod: true,
-  endedEarly: async ({ cluster }, plan) => {
-    const { namespace, pod: name, uid, program } = plan
-    const pod = await orAbsent(cluster.core.readNamespacedPod({ namespace, name }))
-    if (pod?.metadata?.uid !== uid) return `Pod ${name} was deleted.`
-    // A restart by the liveness probe is the deployment's own answer to the fault.
-    const isSame = async (): Promise<boolean> => (await sameContainer(cluster, plan)) !== undefined
-    if (!(await isSame())) return undefined
-    const now = await readProcess(cluster, plan).catch(async (error: unknown) => {
-      if (await isSame()) throw error
-    })
-    const isAwake = now?.startTicks === plan.startTicks && ['R', 'S'].includes(now.state)
-    return isAwake ? `${program} of pod ${name} was continued.` : undefined
+  endedEarly: async (context, plan, effect) => {
+    const { namespace, pod: name, uid } = plan
+    const pod = await orAbsent(context.cluster.core.readNamespacedPod({ namespace, name }))
+    if (pod?.metadata?.uid !== uid || pod.metadata.deletionTimestamp)
+      return `Pod ${name} was deleted.`
+    return plan.canLookInside ? whatWasContinued(context, plan, effect) : undefined
   },
+  // Each look from the node takes a new pod.
+  proveAgain: async (context, plan, effect) =>
+    plan.canLookInside ? undefined : whatWasContinued(context, plan, effect),
   recovered: async (context, plan) => {
     await until(
-      { what: `process ${plan.pid} of pod ${plan.pod} to go on`, budget: 'stateVisible' },
+      { what: `the processes of pod ${plan.pod} to go on`, budget: 'stateVisible' },
       async () => {
-        const state = await stateOf(context, plan)
-        return state !== 'T' || 'state T'
+        const now = (await listProcesses(context, plan)) ?? []
+        const stopped = now.filter(({ state }) => state === 'stopped')
+        return stopped.length === 0 || `still paused: ${programsOf(stopped)}`
       },
     )
-    await keptPodsBack(context, [{ name: plan.pod, containerIds: [] }])
+    const containerIds = (await isBeingRestarted(context, plan)) ? [plan.containerId] : []
+    await keptPodsBack(context, [{ name: plan.pod, containerIds }])
   },
 }
 
-async function stateOf({ cluster }: FaultContext, plan: ProcessPlan): Promise<string> {
-  if (!(await sameContainer(cluster, plan))) return 'killed'
-  try {
-    return (await readProcess(cluster, plan))?.state ?? 'gone'
-  } catch (error) {
-    if (!(error instanceof InconclusiveError)) throw error
-    return error.message
-  }
+function isAwake({ state }: ListedProcess): boolean {
+  return state === 'awake'
+}
+
+async function whatWasContinued(
+  context: FaultContext,
+  plan: ProcessPlan,
+  { processes = [] }: SignalEffect,
+): Promise<string | undefined> {
+  const woken = survivorsOf(processes, (await listProcesses(context, plan)) ?? []).filter(isAwake)
+  if (woken.length === 0) return undefined
+  // When a paused probe times out, the kernel may wake its children to hang them up.
+  await delay(500)
+  const left = await listProcesses(context, plan)
+  const [first] = left ? survivorsOf(woken, left) : woken
+  return first && `${first.program} of pod ${plan.pod} was continued.`
+}
+
+/**
+ * Whether the kubelet has begun to stop the container. A paused server obeys only after the heal,
+ * and its pod may be Ready until then.
+ */
+async function isBeingRestarted({ cluster }: FaultContext, plan: ProcessPlan): Promise<boolean> {
+  const startedAt = (await sameContainer(cluster, plan))?.state?.running?.startedAt
+  if (!startedAt) return false
+  const { items } = await cluster.core.listNamespacedEvent({
+    namespace: plan.namespace,
+    fieldSelector: `involvedObject.uid=${plan.uid},reason=Killing`,
+  })
+  return items.some(
+    ({ involvedObject, lastTimestamp }) =>
+      involvedObject.fieldPath === `spec.containers{${plan.container}}` &&
+      new Date(lastTimestamp ?? 0) > new Date(startedAt),
+  )
 }

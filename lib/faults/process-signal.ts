@@ -1,21 +1,24 @@
 import type { V1Pod } from '@kubernetes/client-node'
 import { deletionOf } from '../cluster/kube/changes.ts'
 import { type Cluster, explainApiError, orAbsent } from '../cluster/kube/client/cluster.ts'
-import { execInPod } from '../cluster/kube/streams/exec.ts'
+import { probeInPod } from '../cluster/kube/streams/exec.ts'
 import { InconclusiveError } from '../base/model/errors.ts'
-import type { ContainerProcess } from '../base/model/journal.ts'
-import { ROLE_LABEL } from '../base/model/run-label.ts'
+import type { ContainerProcess, Undo } from '../base/model/journal.ts'
+import { ROLE_LABEL, RUN_LABEL } from '../base/model/run-label.ts'
 import { randomLetters } from '../base/std/ids.ts'
-import { poll } from '../base/std/poll.ts'
+import { until } from '../base/std/poll.ts'
 import {
   type ProcessPlan,
   type ProcessParams,
-  readProcess,
-  sameContainer,
+  actOnProcesses,
+  statusOfContainer,
+  unlessEnded,
 } from './container-process.ts'
-import type { Fault, FaultContext } from './fault.ts'
-import { ownPod } from '../cluster/manifests/own-pod.ts'
-import { exitCodeOf } from '../cluster/kube/pod-state.ts'
+import type { Fault, FaultContext, FaultEffect } from './fault.ts'
+import { ownPod, type PodRules } from '../cluster/manifests/own-pod.ts'
+import { NODE_IMAGE } from '../cluster/manifests/root-pod.ts'
+import { messageOf } from '../base/std/message-of.ts'
+import type { ListedProcess } from './process-script.ts'
 
 /** The common part of all faults that signal a pod's process. */
 export const SIGNALLED = {
@@ -23,7 +26,7 @@ export const SIGNALLED = {
   reach: 'pods',
   needs: ['exec'],
   calls: [
-    ['kubernetes', 'create pods/exec', 'pods'],
+    ['kubernetes', 'create pods/exec', 'pods', 'zonefall-signal-*'],
     ['kubernetes', 'create pods', 'zonefall-signal-*'],
     ['kubernetes', 'delete pods', 'zonefall-signal-*'],
   ],
@@ -31,13 +34,18 @@ export const SIGNALLED = {
   trial: async ({ zones: [zone], podIn, container }) => ({ pod: await podIn(zone), container }),
 } satisfies Partial<Fault<ProcessParams, ProcessPlan>>
 
-/** A shell's exit code for SIGKILL: 128 + 9. */
-const KILLED_EXIT = 137
+export interface SignalEffect extends FaultEffect {
+  /** The processes that got the signal. Later ones, such as those of probes, run as usual. */
+  readonly processes?: readonly ListedProcess[]
+  /** Set if the signal came from inside the container, where it doesn't reach PID 1. */
+  readonly isFromInside?: boolean
+}
+
+class RefusedPodError extends InconclusiveError {}
 
 /**
- * Sends a signal to the plan's process. PID 1 ignores KILL and STOP from inside its own PID
- * namespace (pid_namespaces(7)). In that case a pod that sees the node's processes sends the
- * signal.
+ * Sends a signal to all processes of the plan's container, from a pod that sees the node's
+ * processes. If the namespace refuses that pod, the container's own shell tries it.
  *
  * @throws InconclusiveError if it could not be sent
  */
@@ -45,117 +53,134 @@ export async function sendSignal(
   context: FaultContext,
   plan: ProcessPlan,
   signal: 'KILL' | 'STOP',
-): Promise<void> {
-  if (plan.pid === 1) await signalFromNode(context, plan, signal)
-  else await signalFromInside(context.cluster, plan, signal)
-}
-
-/**
- * Lets a stopped process continue. CONT works on PID 1 from inside too, because it takes effect
- * even if the process ignores it. If the container is gone, there is nothing to do.
- */
-export async function continueProcess(cluster: Cluster, process: ContainerProcess): Promise<void> {
-  if (!(await sameContainer(cluster, process))) return
-  const now = await readProcess(cluster, process)
-  if (now?.state === 'T') await signalFromInside(cluster, process, 'CONT')
-}
-
-async function signalFromInside(
-  cluster: Cluster,
-  { namespace, pod, container, pid }: ContainerProcess,
-  signal: string,
-): Promise<void> {
-  // The shell's built-in `kill`, because most images have no other.
-  const command = ['sh', '-c', `kill -${signal} ${pid}`]
-  const { exitCode, stderr } = await execInPod(cluster, { namespace, pod, container, command })
-  // The shell may end with its container before it can report success.
-  if (exitCode !== 0 && !(signal === 'KILL' && exitCode === KILLED_EXIT)) {
-    throw new InconclusiveError(
-      `${signal} could not be sent to process ${pid} of ${pod}: ${stderr}`,
+  undo: Undo,
+): Promise<SignalEffect> {
+  const send = async (from?: string): Promise<SignalEffect> => {
+    const { id, value: processes } = await context.log.change(
+      { action: `send ${signal} to container ${plan.container} of pod ${plan.pod}`, undo },
+      () => actOnProcesses(context.cluster, plan, signal, from),
     )
+    return { changes: undo.kind === 'none' ? [] : [id], processes, isFromInside: !from }
+  }
+  try {
+    return await withSignalPod(context, plan, send)
+  } catch (refusal) {
+    if (!(refusal instanceof RefusedPodError) || !plan.canLookInside) throw refusal
+    return send().catch((error: unknown) => {
+      if (!(error instanceof InconclusiveError)) throw error
+      throw new InconclusiveError(`${messageOf(error)} ${refusal.message}`, { hint: REFUSAL_HINT })
+    })
   }
 }
 
-/**
- * Finds the process that is PID 1 of a container, by its cgroup and its innermost number, and
- * signals it.
- */
-const SIGNAL_PID_1 = `
-for d in /proc/[0-9]*; do
-  case "$(cat $d/cgroup 2>/dev/null)" in *"$CONTAINER"*) ;; *) continue ;; esac
-  inner=
-  while read -r key numbers; do
-    [ "$key" = NSpid: ] && for inner in $numbers; do :; done
-  done < $d/status
-  [ "$inner" = 1 ] || continue
-  kill -$SIGNAL \${d#/proc/} && exit 0
-done
-echo "no PID 1 of container $CONTAINER on this node" >&2
-exit 1
-`
-
-async function signalFromNode(
+/** The present processes of the plan's container; undefined if the container has ended. */
+export function listProcesses(
   context: FaultContext,
   plan: ProcessPlan,
-  signal: string,
+): Promise<ListedProcess[] | undefined> {
+  const list = (from?: string): Promise<ListedProcess[]> =>
+    actOnProcesses(context.cluster, plan, 'list', from)
+  return unlessEnded(context.cluster, plan, () =>
+    plan.canLookInside ? list() : withSignalPod(context, plan, list),
+  )
+}
+
+/**
+ * Lets the processes of a container continue. CONT works on PID 1 from inside too, because it takes
+ * effect even if the process ignores it. If the container is gone, there is nothing to do.
+ */
+export async function continueProcesses(
+  target: ContainerProcess,
+  { cluster, runId, ...rules }: PodRules & { readonly cluster: Cluster; readonly runId: string },
 ): Promise<void> {
-  const { cluster, namespace } = context
+  const { namespace, pod, container, containerId, pid } = target
+  const fromNode = async (node: string): Promise<void> => {
+    // An undo has no journal. With a fixed name, the next try removes what a killed one has left.
+    const name = `zonefall-signal-${containerId.slice(-12)}`
+    const remove = (): Promise<unknown> =>
+      orAbsent(cluster.core.deleteNamespacedPod({ namespace, name }))
+    await remove()
+    try {
+      await createPod(cluster, namespace, signalPod(name, node, { [RUN_LABEL]: runId }, rules))
+      await untilRunning(cluster, namespace, name)
+      await actOnProcesses(cluster, target, 'CONT', name)
+    } finally {
+      await remove()
+    }
+  }
+  await unlessEnded(cluster, target, async () => {
+    if (pid !== undefined) {
+      const command = ['sh', '-c', `kill -CONT ${pid} || [ ! -e /proc/${pid} ]`]
+      const { exitCode, stderr } = await probeInPod(cluster, { namespace, pod, container, command })
+      if (exitCode === 0) return
+      throw new InconclusiveError(`CONT could not be sent to process ${pid} of ${pod}: ${stderr}`)
+    }
+    const found = await orAbsent(cluster.core.readNamespacedPod({ namespace, name: pod }))
+    const { nodeName, hostPID } = found?.spec ?? {}
+    if (!nodeName) return
+    if (hostPID) await fromNode(nodeName)
+    else await actOnProcesses(cluster, target, 'CONT').catch(() => fromNode(nodeName))
+  })
+}
+
+async function withSignalPod<T>(
+  context: FaultContext,
+  { pod, node }: ProcessPlan,
+  use: (name: string) => Promise<T>,
+): Promise<T> {
+  const { cluster, namespace, labels } = context
   const name = `zonefall-signal-${randomLetters(6)}`
   const { id } = await context.log.change(
     {
-      action: `create pod ${name} to send ${signal} to PID 1 of pod ${plan.pod}`,
+      action: `create pod ${name} to reach the processes of pod ${pod}`,
       undo: deletionOf('Pod', namespace, name),
     },
-    async () => {
-      try {
-        return await cluster.core.createNamespacedPod({
-          namespace,
-          body: signalPod(name, plan, signal, context),
-        })
-      } catch (error) {
-        throw new InconclusiveError(
-          `The pod that sends ${signal} to PID 1 of ${plan.pod} was refused: ${explainApiError(error)}`,
-          {
-            cause: error,
-            hint: 'It sees the processes of its node, which not every namespace allows.',
-          },
-        )
-      }
-    },
+    () => createPod(cluster, namespace, signalPod(name, node, labels, context)),
   )
   try {
-    const exitCode = await poll(
-      { what: `pod ${name} to send ${signal}`, budget: 'podRecreated', intervalMs: 250 },
-      async () => {
-        const now = await orAbsent(cluster.core.readNamespacedPod({ namespace, name }))
-        const code = now && exitCodeOf(now, 'signal')
-        return code === undefined
-          ? { done: false, seen: now?.status?.phase ?? 'no such pod' }
-          : { done: true, value: code }
-      },
-    )
-    if (exitCode !== 0) {
-      const said = await cluster.core
-        .readNamespacedPodLog({ namespace, name, container: 'signal' })
-        .catch(() => '')
-      throw new InconclusiveError(`${signal} could not be sent to PID 1 of ${plan.pod}: ${said}`)
-    }
+    await untilRunning(cluster, namespace, name)
+    return await use(name)
   } finally {
     await context.takeBack([id])
   }
 }
 
-/** A pod with the database's own image: the node already has it, and it contains a shell. */
+const REFUSAL_HINT =
+  'That pod sees the processes of its node, which not every namespace allows. A database with a shell and `shareProcessNamespace: true` does not need it.'
+
+async function createPod({ core }: Cluster, namespace: string, body: V1Pod): Promise<V1Pod> {
+  try {
+    return await core.createNamespacedPod({ namespace, body })
+  } catch (error) {
+    throw new RefusedPodError(
+      `The pod that sends signals from the node was refused: ${explainApiError(error)}`,
+      { cause: error, hint: REFUSAL_HINT },
+    )
+  }
+}
+
+async function untilRunning({ core }: Cluster, namespace: string, name: string): Promise<void> {
+  await until({ what: `pod ${name} to run`, budget: 'podReady', intervalMs: 250 }, async () => {
+    const pod = await core.readNamespacedPod({ namespace, name })
+    const { phase = 'no phase', message = '' } = pod.status ?? {}
+    // A full node rejects the pod.
+    if (phase === 'Failed') throw new RefusedPodError(`Pod ${name} failed on its node. ${message}`)
+    const { running, waiting } = statusOfContainer(pod, 'signal')?.state ?? {}
+    return running !== undefined || (waiting?.reason ?? phase)
+  })
+}
+
+/** It only waits for a command. A pause doesn't need it to last. */
 function signalPod(
   name: string,
-  plan: ProcessPlan,
-  signal: string,
-  { labels, ...rules }: FaultContext,
+  nodeName: string,
+  labels: FaultContext['labels'],
+  rules: PodRules,
 ): V1Pod {
   return ownPod(
     { name, labels: { ...labels, [ROLE_LABEL]: 'signal' } },
     {
-      nodeName: plan.node,
+      nodeName,
       hostPID: true,
       terminationGracePeriodSeconds: 0,
       automountServiceAccountToken: false,
@@ -164,13 +189,9 @@ function signalPod(
       containers: [
         {
           name: 'signal',
-          image: plan.image,
+          image: NODE_IMAGE,
           imagePullPolicy: 'IfNotPresent',
-          command: ['sh', '-c', SIGNAL_PID_1],
-          env: [
-            { name: 'CONTAINER', value: plan.containerId.replace(/^.*:\/\//, '') },
-            { name: 'SIGNAL', value: signal },
-          ],
+          command: ['sleep', '600'],
           securityContext: { runAsUser: 0 },
         },
       ],

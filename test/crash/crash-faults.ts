@@ -65,8 +65,6 @@ export async function goThrough(name: CrashFaultName, site: CrashSite): Promise<
     limitMinutes: Number(process.env[CRASH_LIMIT_MINUTES]) || undefined,
   }
   const caused: CausedFaults = new Map()
-  // The process in this container is PID 1, so the node has to send the signal. The pod for that is
-  // in the journal too.
   await causeTrial(faultOf(name), { context, zones }, CONTAINERS.volume, caused)
   observed()
   for (const one of [...caused.values()].toReversed()) await one.heal()

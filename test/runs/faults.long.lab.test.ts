@@ -119,7 +119,9 @@ test('a volume is detached under one pod while processes of others are paused an
   const signal = async (index: number, container: string) => {
     const pod = await podIn(await zone(index))
     const paused = await cause(FAULTS['pause-process'], context, { pod, container })
-    expect(paused.plan.pid === 1).toBe(container === CONTAINERS.volume)
+    expect(paused.effect.processes?.map(({ program }) => program)).toEqual(
+      container === CONTAINERS.volume ? ['sleep'] : ['sh', 'bash', 'sleep'],
+    )
     expect(paused.observation.data).toEqual({ state: 'T' })
     await paused.heal()
     const killed = await cause(FAULTS['kill-process'], context, { pod, container })

@@ -26,7 +26,7 @@ const WITH_LINUX = [
   'lib/base/std/process-table.test.ts',
   'lib/cluster/probes/connections.test.ts',
   'lib/discovery/existing/losses/mounts.test.ts',
-  'lib/faults/container-process.test.ts',
+  'lib/faults/process-script.test.ts',
   'lib/runner/run/run-lease.test.ts',
 ]
 

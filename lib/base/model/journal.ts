@@ -22,7 +22,7 @@ const mountedVolume = z.object({
 })
 export type MountedVolume = z.infer<typeof mountedVolume>
 
-/** A process in a container, by its number in that container. */
+/** The processes of a container. */
 const containerProcess = z.object({
   namespace: z.string(),
   pod: z.string(),
@@ -30,7 +30,8 @@ const containerProcess = z.object({
   container: z.string(),
   /** `containerd://…`. After a restart the container has another id and other processes. */
   containerId: z.string(),
-  pid: z.int().min(1),
+  /** Releases up to 0.6.0 paused only the process with this number. */
+  pid: z.int().min(1).optional(),
 })
 export type ContainerProcess = z.infer<typeof containerProcess>
 

@@ -2,7 +2,7 @@ import { deleteCopies } from '../../cluster/aws/copies.ts'
 import { needAws } from '../../cluster/aws/aws.ts'
 import { terminateLaunched } from '../../cluster/aws/launch.ts'
 import { deleteAcl, restoreAcl } from '../../cluster/aws/network-acls.ts'
-import { continueProcess } from '../../faults/process-signal.ts'
+import { continueProcesses } from '../../faults/process-signal.ts'
 import { remountVolume } from '../../faults/remount-volume.ts'
 import { deleteSchedule } from '../../faults/timer.ts'
 import { uncordon } from '../../cluster/kube/cordon.ts'
@@ -95,7 +95,7 @@ export const UNDO_KINDS: { readonly [Kind in Undo['kind']]: UndoKind<UndoOf<Kind
     needs: ['webhooks', 'ebs-controller'],
   },
   'continue-process': {
-    execute: (undo, { cluster }) => continueProcess(cluster, undo),
+    execute: continueProcesses,
     budget: 'undoOne',
     subject: ({ pod }) => `pod/${pod}`,
     rank: 0,

@@ -227,14 +227,14 @@ export class FaultsFixture implements Record<FaultMethod, unknown> {
   }
 
   /**
-   * Sends SIGKILL to a pod's database process. The kubelet restarts it, and `heal()` waits for
+   * Sends SIGKILL to a pod's whole database container. The kubelet restarts it, and `heal()` waits for
    * that.
    */
   killProcess(pod: PodHandle) {
     return this.#onDatabase(FAULTS['kill-process'], pod)
   }
 
-  /** Sends SIGSTOP to a pod's database process. It stays paused until `heal()`. */
+  /** Sends SIGSTOP to a pod's whole database container. `heal()` resumes it. */
   pauseProcess(pod: PodHandle) {
     return this.#onDatabase(FAULTS['pause-process'], pod)
   }
