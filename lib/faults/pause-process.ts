@@ -1,4 +1,3 @@
-import { setTimeout as delay } from 'node:timers/promises'
 import { poll, until } from '../base/std/poll.ts'
 import {
   planProcess,
@@ -78,12 +77,7 @@ async function whatWasContinued(
   plan: ProcessPlan,
   { processes = [] }: SignalEffect,
 ): Promise<string | undefined> {
-  const woken = survivorsOf(processes, (await listProcesses(context, plan)) ?? []).filter(isAwake)
-  if (woken.length === 0) return undefined
-  // When a paused probe times out, the kernel may wake its children to hang them up.
-  await delay(500)
-  const left = await listProcesses(context, plan)
-  const [first] = left ? survivorsOf(woken, left) : woken
+  const first = survivorsOf(processes, (await listProcesses(context, plan)) ?? []).find(isAwake)
   return first && `${first.program} of pod ${plan.pod} was continued.`
 }
 

@@ -4,11 +4,15 @@
  *
  * A process belongs to the container if the path of its cgroup has the container's id. A cgroup
  * namespace hides that id from the container itself, and shows all other cgroups with `/..`.
- * CRI-O's monitor has the id too, but is outside. A command that runc is still starting is left
- * alone, because the runtime would wait for it.
+ * CRI-O's monitor has the id too, but is outside.
+ *
+ * STOP spares the commands that the runtime is starting or running in the container. It would wait
+ * minutes for a paused probe, and so delay the restart. Each command is a session whose leader has
+ * the same parent as the container's first process. With hostPID, a daemon looks the same, so
+ * running commands are paused too.
  *
  * STOP and CONT are repeated until two passes find nothing to do, because processes fork meanwhile.
- * KILL follows a STOP, so that no process reacts to the end of another.
+ * KILL follows a STOP, so that no process forks, or reacts to the end of another.
  *
  * PID 1 ignores STOP and KILL from inside (pid_namespaces(7)). From there, they are sent only if it
  * has a child and no socket, so that it can't be a part of the server.
@@ -24,7 +28,7 @@ has() {
 belongs() { has $1 "$id"; }
 if [ $from = inside ] && ! has $$ "$id"; then belongs() { has $1 :/..; [ $? = 1 ]; }; fi
 scan() {
-  all= awake= stopped= child= spared=
+  rows= members= commands= all= awake= stopped= child= spared=
   for dir in /proc/[0-9]*; do
     pid=\${dir#/proc/}
     [ $pid != $$ ] && belongs $pid && read -r stat < $dir/stat || continue
@@ -32,12 +36,37 @@ scan() {
       read -r line < $dir/cmdline
       case $line in *runc*init) continue ;; esac
     esac
-    case $pid$action in 1STOP | 1KILL) spared=1; continue ;; esac
     set -- \${stat##*) }
-    all="$all $pid"
-    [ $2 = 1 ] && child=1
-    case $1 in T) stopped="$stopped $pid" ;; R | S) awake=1 ;; esac
+    rows="$rows $pid,$1,$2,$4,\${20}" members="$members $pid "
   done 2> /dev/null
+  [ $action = STOP ] && find_commands
+  for row in $rows; do
+    split $row
+    case $commands in *" $session "*) continue ;; esac
+    case $pid$action in 1STOP | 1KILL) spared=1; continue ;; esac
+    all="$all $pid"
+    [ $parent = 1 ] && child=1
+    case $state in T) stopped="$stopped $pid" ;; R | S) awake=1 ;; esac
+  done
+}
+split() { IFS=,; set -- $1; unset IFS; pid=$1 state=$2 parent=$3 session=$4 ticks=$5; }
+find_commands() {
+  first=
+  for row in $rows; do
+    split $row
+    case $members in *" $parent "*) continue ;; esac
+    [ $pid = $session ] || continue
+    if [ -z "$first" ] || [ $ticks -lt $since ]; then first=$pid since=$ticks runtime=$parent; fi
+  done
+  [ "$first" ] || return
+  if [ $from = node ]; then
+    while read -r key outer inner; do [ $key = NSpid: ] && break; done < /proc/$first/status
+    [ "$inner" ] || return
+  fi
+  for row in $rows; do
+    split $row
+    [ $parent = $runtime ] && [ $pid != $first ] && commands="$commands $pid "
+  done
 }
 list() {
   for pid in $all; do
@@ -56,7 +85,7 @@ fi
 [ "$all" ] || fail 'No process of the container was found.'
 case $action in
   list) list ;;
-  KILL) list; kill -STOP $all; kill -KILL $all ;;
+  KILL) kill -STOP $all; scan; said=$(list); kill -KILL $all; echo "$said" ;;
   *)
     quiet=0 passes=0
     while [ $quiet -lt 2 ]; do
