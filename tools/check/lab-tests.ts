@@ -106,6 +106,7 @@ export const SECONDS: Readonly<Record<string, number>> = {
   'test/on-call/on-call.long.lab.test.ts': 1500,
   'test/under-load/every-fault.long.lab.test.ts': 2100,
   'test/under-load/weak-passes.long.lab.test.ts': 900,
+  'test/signals/signals.long.lab.test.ts': 1200,
   'test/proof/proof.long.lab.test.ts': 720,
   'test/runs/copy.long.lab.test.ts': 900,
   'test/commands/ordinary-cluster.long.lab.test.ts': 1200,

@@ -97,6 +97,7 @@ export const SUITES: Readonly<Record<string, readonly string[]>> = {
   'test/benches/large-cluster/': ['test/runs/large-cluster'],
   'test/runs/': [],
   'test/under-load/': [],
+  'test/signals/': [],
   'test/topology/': [],
   'test/verdicts/': [],
   'tools/': [PACKAGE],

@@ -1,0 +1,3 @@
+import { signals } from '../../signals.ts'
+
+signals({ query: 'SELECT 1' })

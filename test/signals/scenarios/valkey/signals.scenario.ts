@@ -1,0 +1,3 @@
+import { signals } from '../../signals.ts'
+
+signals({ command: ['PING'] })
