@@ -26,6 +26,7 @@ export interface ProcessPlan extends FaultPlan, ContainerProcess {
   /** The number and the name of the container's first process. Without a look inside, 1 and the container's name. */
   readonly pid: number
   readonly program: string
+  readonly startTicks: string
   readonly restartCount: number
   /** False if the image has no shell, or if the pod sees the processes of its node. */
   readonly canLookInside: boolean
@@ -71,6 +72,7 @@ export async function planProcess(
     image: spec.image ?? '',
     pid: first?.pid ?? 1,
     program: first?.program ?? spec.name,
+    startTicks: first?.startTicks ?? '',
     restartCount: status.restartCount,
     canLookInside: first !== undefined,
   }
