@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { faultsOf } from '../../lib/base/model/fault-events.ts'
 import type { ActiveFault } from '../../lib/faults/active-fault.ts'

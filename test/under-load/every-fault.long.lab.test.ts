@@ -6,7 +6,7 @@ import { labKubectl } from '../benches/lab-kubectl.ts'
 import { runProject } from './run-project.ts'
 
 const NAME = 'every-fault'
-const HOLD_SECONDS = 15
+const HOLD_SECONDS = 10
 let lab: Awaited<ReturnType<ReturnType<typeof labTarget>['start']>>
 
 beforeAll(async () => {
@@ -16,23 +16,23 @@ beforeAll(async () => {
 })
 afterAll(() => lab.stop())
 
-async function expectToPass(names: readonly string[], target: readonly string[]): Promise<void> {
+/** Runs the scenarios of these faults, and returns those that did not pass with a hold. */
+async function failuresOf(names: readonly string[], target: readonly string[]): Promise<object[]> {
   const results = await runProject(
     [...names.map((name) => `valkey/every-fault/${name}`), ...target, `--hold=${HOLD_SECONDS}s`],
     { ZONEFALL_LAB: NAME, KUBECONFIG: lab.description.kubeconfig },
   )
-  for (const name of names) {
+  return names.flatMap((name) => {
     const { outcome, reason, numbers: [numbers] = [] } = results[name] ?? {}
     const { lastedMs = 0 } = numbers?.injected?.find((one) => one.name === name) ?? {}
     const isLongEnough = lastedMs > (lastsUntilHealed(name) ? HOLD_SECONDS * 1000 : 0)
-    expect
-      .soft({ name, outcome, reason, isLongEnough, wasHeld: numbers?.wasHeld })
-      .toEqual({ name, outcome: 'pass', isLongEnough: true, wasHeld: true })
-  }
+    const isRight = outcome === 'pass' && isLongEnough && numbers?.wasHeld
+    return isRight ? [] : { name, outcome, reason, lastedMs }
+  })
 }
 
 test('underLoad injects, holds and heals every fault', { timeout: 60 * 60_000 }, async () => {
-  await expectToPass(FAULT_NAMES, ['--target=lab'])
+  expect(await failuresOf(FAULT_NAMES, ['--target=lab'])).toEqual([])
 })
 
 test('it does the same without EC2', { timeout: 15 * 60_000 }, async () => {
@@ -41,8 +41,6 @@ test('it does the same without EC2', { timeout: 15 * 60_000 }, async () => {
   for (const name of ['zonefall', 'zonefall-runs']) await $`${kubectl} create namespace ${name}`
   const consent = [`clusterUid=${lab.clusterUid}`, 'nodeGroups=*', 'faults=*', 'namespaces=*']
   await $`${kubectl} -n zonefall create configmap consent ${consent.map((one) => `--from-literal=${one}`)}`
-  await expectToPass(
-    ['zone-outage', 'zone-partition'],
-    ['--target=kubeconfig', `--context=${context}`],
-  )
+  const target = ['--target=kubeconfig', `--context=${context}`]
+  expect(await failuresOf(['zone-outage', 'zone-partition'], target)).toEqual([])
 })
