@@ -56,6 +56,24 @@ test.for<[string, Case, (number | undefined)[]]>([
     { container: { livenessProbe: { periodSeconds: 2 } } },
     [91],
   ],
+  [
+    "for a sidecar's probe",
+    {
+      before: async (on) =>
+        Object.assign(on.pods.get('db-0')!.spec!, { initContainers: [{ readinessProbe: {} }] }),
+    },
+    [85],
+  ],
+  [
+    'with no wait for writes that may be down',
+    { holdSeconds: 10, downUntilHeal: 'writes', isDown: (_age, { kind }) => kind === 'insert' },
+    [12],
+  ],
+  [
+    'with one wait for a service that stays down',
+    { holdSeconds: 10, isDown: () => true, judge: durable },
+    [20],
+  ],
   ["for a proxy's probe", { before: withProxy(true) }, [85]],
   ["but not for a stranger's probe", { before: withProxy(false) }, [60]],
   ['for holdSeconds', { holdSeconds: 20, container: { readinessProbe: {} } }, [20]],
@@ -135,6 +153,14 @@ test.for(['kill-process', 'delete-pod'] as const)(
     expect(lasted[0] ?? 5).toBe(5)
   },
 )
+
+test('the clients stop soon after a kill that the author has healed', async () => {
+  const { ranFor, evidence } = await playLoad({
+    body: async (on) => (await on.inject('kill-process', 'a')).heal(),
+  })
+  expect(ranFor).toBeLessThan(20)
+  expect(evidence.map(({ check }) => check)).toEqual(['clients are served throughout'])
+})
 
 test("a fault's own timers allow for the hold", async () => {
   const observe = async ({ holdMs }: { holdMs?: number | undefined }) => ({
@@ -272,6 +298,17 @@ test.for<[string, Case, RegExp]>([
     /^fail .*A replica has stopped/,
   ],
   [
+    'a database that is healthy too late after a kill',
+    {
+      fault: 'kill-process',
+      before: async (on) => [
+        await sickAfter(0)(on),
+        void seconds(330).then(() => (on.problems = [])),
+      ],
+    },
+    /^fail .*A replica has stopped/,
+  ],
+  [
     'a database that gets sick after a kill',
     { holdSeconds: 30, fault: 'kill-process', before: sickAfter(25) },
     /^fail .*A replica has stopped/,
@@ -323,6 +360,18 @@ test.for<[string, Case, string]>([
   [
     'that nobody expects',
     { ...down, downUntilHeal: 'reads', judge: (it) => it.toHaveBeenAvailable({ phase: 'after' }) },
+    'false',
+  ],
+  [
+    'that outlasts the heal in zones without a limit',
+    {
+      ...down,
+      downUntilHeal: true,
+      waitSeconds: 40,
+      staysDown: true,
+      isDown: (age) => age < 65,
+      judge: durable,
+    },
     'false',
   ],
   [

@@ -92,7 +92,7 @@ function recoveries(
   return asked.flatMap((zone) =>
     KINDS.flatMap((kind): Measure[] => {
       // The other zones count from the heal.
-      const heldMs = (held.has(zone.zone) && zone.heldMs?.[kind]) || 0
+      const heldMs = held.has(zone.zone) ? (zone.heldMs?.[kind] ?? 0) : 0
       const found = recoveryOf(kind, zone, held.has(zone.zone), rtoMs + heldMs)
       const besides = heldMs > 0 ? `, besides the ${formatDuration(heldMs)} of the hold` : ''
       // The client sent no operations of this kind.

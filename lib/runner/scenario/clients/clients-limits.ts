@@ -35,7 +35,14 @@ export interface AvailableOptions {
   readonly downUntilHeal?: OperationGroup | boolean
 }
 
-export const OTHER_GROUP = { writes: 'reads', reads: 'writes' } as const
+export const GROUPS = ['writes', 'reads'] as const
+
+/** The operations that may be down until the heal. */
+export function groupsDown(downUntilHeal: OperationGroup | boolean): OperationGroup[] {
+  return GROUPS.filter((group) => downUntilHeal === true || downUntilHeal === group)
+}
+
+const OTHER_GROUP = { writes: 'reads', reads: 'writes' } as const
 
 /** One claim for the operations that must go on, and one for those that may be down until the heal. */
 export function claimsOf(

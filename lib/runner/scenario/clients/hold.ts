@@ -8,7 +8,7 @@ import type { ScenarioContext } from '../context.ts'
 import { howEndedEarly } from '../faults/fault-record.ts'
 import { usualHoldMs } from '../faults/hold-time.ts'
 import type { CheckedClients, LoadNotes } from './checked-clients.ts'
-import { OTHER_GROUP } from './clients-limits.ts'
+import { GROUPS, groupsDown } from './clients-limits.ts'
 import { untilSteady } from './clients-waits.ts'
 import { sparedZones } from './spared-zones.ts'
 
@@ -55,11 +55,12 @@ export async function steadyUnderFaults(
 ): Promise<boolean> {
   const { timeline } = clients.context.run
   const zones = sparedZones(clients, 'now')
-  if (downUntilHeal === true || zones.length === 0) {
+  const served = GROUPS.filter((group) => !groupsDown(downUntilHeal).includes(group))
+  if (served.length === 0 || zones.length === 0) {
     await waitUntil(clients, lastSeenMs(clients) + STEADY_NS / 1e6)
     return true
   }
-  const of = downUntilHeal ? OTHER_GROUP[downUntilHeal] : undefined
+  const of = served.length === 1 ? served[0] : undefined
   const leftMs = Math.min(...limitsOf(clients).map(({ healByMs }) => healByMs)) - timeline.nowMs()
   const limitMs = Math.min(waitMs, Math.max(ONE_LOOK_MS, Math.floor(leftMs)))
   const step = { subject: 'clients', text: `wait for steady service in ${zones.join(', ')}` }

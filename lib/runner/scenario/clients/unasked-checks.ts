@@ -6,8 +6,7 @@ import type { CheckedClients, LoadNotes } from './checked-clients.ts'
 import type { Held } from './hold.ts'
 import { countLoss } from './measured-loss.ts'
 import { sparedZones } from './spared-zones.ts'
-
-const GROUPS = ['writes', 'reads'] as const
+import { GROUPS, groupsDown } from './clients-limits.ts'
 
 /**
  * Fails a scenario for the harm under its load that it has neither judged nor allowed. Only a failure is
@@ -79,11 +78,11 @@ export function tellHold(
 
 function expectedOutages(
   { places }: CheckedClients,
-  { claims, downUntilHeal: down }: LoadNotes,
+  { claims, downUntilHeal }: LoadNotes,
 ): ServiceClaim[] {
   const zones = places.agents.map(({ zone }) => zone)
   return [
-    ...(down ? [{ zones, of: down === true ? undefined : down }] : []),
+    ...groupsDown(downUntilHeal).map((of) => ({ zones, of })),
     ...claims.filter(({ fromHeal, maxRatio }) => fromHeal ?? maxRatio !== undefined),
   ]
 }

@@ -8,6 +8,7 @@ import { setupOf } from '../deployment/read-setup.ts'
 import { openSession, type QueryOptions, type Servers } from './choose-server.ts'
 import type { Session } from './session.ts'
 import { declarationOf } from '../../../base/model/built-in-faults.ts'
+import type { OwnDeployment } from '../deployment/ownership.ts'
 
 /**
  * Connects to a server of the scenario's database, through the API server. The session ends with the
@@ -16,7 +17,10 @@ import { declarationOf } from '../../../base/model/built-in-faults.ts'
  * @throws UnmetNeedError if the run has not deployed the database
  */
 export async function connect(context: ScenarioContext, options: QueryOptions): Promise<Session> {
-  const session = await openSession(await serversOf(context), options)
+  const session = await openSession(
+    await serversOf(context, await context.deploymentToAlter()),
+    options,
+  )
   context.atEnd(() => session.close())
   return session
 }
@@ -27,7 +31,10 @@ export async function inSession<Result>(
   options: QueryOptions,
   work: (session: Session) => Promise<Result> | Result,
 ): Promise<Result> {
-  const session = await openSession(await serversOf(context), options)
+  const session = await openSession(
+    await serversOf(context, await context.deploymentToAlter()),
+    options,
+  )
   try {
     return await work(session)
   } finally {
@@ -35,8 +42,20 @@ export async function inSession<Result>(
   }
 }
 
-async function serversOf(context: ScenarioContext): Promise<Servers> {
-  const deployment = await context.deploymentToAlter()
+/** The pod that would get a query. Asking alters nothing, so the next file may still get the deployment. */
+export async function podForQueries(
+  context: ScenarioContext,
+  options: QueryOptions,
+): Promise<string> {
+  const session = await openSession(
+    await serversOf(context, await context.ownDeployment()),
+    options,
+  )
+  await session.close()
+  return session.pod
+}
+
+async function serversOf(context: ScenarioContext, deployment: OwnDeployment): Promise<Servers> {
   const { facts } = deployment.database
   const { namespace, port } = deployment.workload
   return {

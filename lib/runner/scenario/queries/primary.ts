@@ -9,7 +9,7 @@ import type { ScenarioContext } from '../context.ts'
 import { notePrimary } from '../note-roles.ts'
 import { type PodHandle, podNamed } from '../pods/pod-handle.ts'
 import type { QueryOptions } from './choose-server.ts'
-import { inSession } from './connect.ts'
+import { podForQueries } from './connect.ts'
 
 export type PrimaryOptions = Pick<QueryOptions, 'timeoutSeconds'>
 
@@ -37,7 +37,7 @@ async function primaryName(
   options: PrimaryOptions,
   leaders: Leaders | undefined,
 ): Promise<string> {
-  if (!leaders) return inSession(context, options, ({ pod }) => pod)
+  if (!leaders) return podForQueries(context, options)
   const limitMs = timeLimitMs('timeoutSeconds', options.timeoutSeconds, 'sqlQuery')
   const named = await inTime(
     pollOrLast(
