@@ -11,8 +11,11 @@ import type { MountedVolume } from '../base/model/journal.ts'
 import { until } from '../base/std/poll.ts'
 import { isIoError, type Mount, writeFailure } from './io-probe.ts'
 
-/** Enough time for an orderly end, but not for a database to drain to a disk that is gone. */
-const MAX_GRACE_SECONDS = 30
+/**
+ * A server that still has its disk gets the time for an orderly end. One without it can only tell its
+ * peers that it leaves. Its attempt to flush hangs, and would use up any grace period.
+ */
+const MAX_GRACE_SECONDS = { withDisk: 30, withoutDisk: 5 } as const
 
 /** A pod on the node that uses the volume. */
 interface User {
@@ -86,9 +89,10 @@ async function isBroken(
 async function release(cluster: Cluster, volume: MountedVolume, ec2: Ec2): Promise<true | string> {
   const { attachment, volumeId, instanceId } = volume
   const users = await usersOf(cluster, volume)
-  for (const { pod } of users) await endPod(cluster, pod, MAX_GRACE_SECONDS)
-  const object = await orAbsent(cluster.storage.readVolumeAttachment({ name: attachment }))
   const state = await attachmentState(ec2, volumeId, instanceId)
+  const graceSeconds = MAX_GRACE_SECONDS[state === 'detached' ? 'withoutDisk' : 'withDisk']
+  for (const { pod } of users) await endPod(cluster, pod, graceSeconds)
+  const object = await orAbsent(cluster.storage.readVolumeAttachment({ name: attachment }))
   const left = [
     ...users.map(({ pod }) => `pod ${pod.metadata?.name}`),
     ...(object ? [`VolumeAttachment ${attachment}`] : []),

@@ -1,7 +1,9 @@
 import { expect, test } from 'vitest'
+import { scriptedEc2 } from '../../cluster/aws/testing/scripted-ec2.ts'
 import { deletionOf } from '../../cluster/kube/changes.ts'
 import { borrowApiServer } from '../../cluster/kube/testing/borrow-api-server.ts'
 import { deletePod } from '../../faults/delete-pod.ts'
+import { remountVolume } from '../../faults/remount-volume.ts'
 import { faultContextOf } from '../scenario/fault-context.ts'
 import { startRun } from '../scenario/faults/testing/cordon-as-outage.ts'
 import { undoAll } from './undo.ts'
@@ -93,4 +95,47 @@ test('pods that are undone in a row end together, but none ends ahead of another
     for (const name of names) await remove(name)
   }
   expect(await undone).toEqual([])
+})
+
+test.for([
+  ['detached', 5],
+  ['busy', 30],
+] as const)('a pod whose volume is %s gets %i s to end', async ([state, seconds]) => {
+  await using api = await borrowApiServer()
+  await api.addNode('a1', 'a')
+  const { cluster } = api
+  const xml = `<volumeSet><item><volumeId>vol-1</volumeId><attachmentSet><item>
+    <instanceId>i-1</instanceId><status>${state}</status></item></attachmentSet></item></volumeSet>`
+  await using scripted = await scriptedEc2({ DescribeVolumes: [{ xml }] }, 0)
+  await cluster.core.createPersistentVolume({
+    body: {
+      metadata: { name: 'data' },
+      spec: {
+        accessModes: ['ReadWriteOnce'],
+        capacity: { storage: '1Gi' },
+        claimRef: { namespace, name: 'data' },
+        csi: { driver: 'ebs.csi.aws.com', volumeHandle: 'vol-1' },
+      },
+    },
+  })
+  const spec = {
+    nodeName: 'a1',
+    terminationGracePeriodSeconds: 1800,
+    containers: [{ name: 'db', image: 'none' }],
+    volumes: [{ name: 'data', persistentVolumeClaim: { claimName: 'data' } }],
+  }
+  const body = { metadata: { name: 'db' }, spec }
+  const { metadata } = await cluster.core.createNamespacedPod({ namespace, body })
+  const stop = new AbortController()
+  const aws = Object.create({ ec2: async () => scripted.ec2 })
+  const volume = { volumeId: 'vol-1', instanceId: 'i-1', attachment: 'none' }
+  const remounting = remountVolume(
+    { cluster, aws, signal: stop.signal },
+    { ...volume, namespace, pod: 'db', uid: metadata!.uid!, node: 'a1' },
+  ).catch(() => undefined)
+  await expect
+    .poll(() => cluster.core.readNamespacedPod({ namespace, name: 'db' }), SOON)
+    .toMatchObject({ metadata: { deletionGracePeriodSeconds: seconds } })
+  stop.abort()
+  await remounting
 })
