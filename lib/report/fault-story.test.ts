@@ -194,3 +194,13 @@ test("a Job's finished pod need not return", () => {
   expect(withJob('Succeeded')).toEqual(ALL)
   expect(withJob('Running')).not.toContain('steady-state')
 })
+
+test("the removal of a fault's own tool is not the begin of its heal", () => {
+  const events = [
+    ...OUTAGE,
+    harness(103, 'undo.begin', 'pod/zonefall-signal'),
+    harness(419, 'heal.begin'),
+  ]
+  const [story] = faultStories(events, STORY)
+  expect(story?.moments.find(({ phase }) => phase === 'heal-begun')?.atMs).toBe(419_000)
+})

@@ -182,11 +182,12 @@ function storyStarts(faults: readonly LoggedFault[], marks: readonly LoggedEvent
 function harnessMoments(faults: readonly LoggedFault[], told: readonly LoggedEvent[]): Moment[] {
   const healed = faults.flatMap((fault) => fault.healed ?? [])
   const lastInjectedMs = faults.at(-1)?.injected.atMs ?? 0
-  const firstHealedMs = healed.length > 0 ? Math.min(...healed.map(({ atMs }) => atMs)) : -Infinity
-  const begun = told.find(
-    ({ kind, atMs }) =>
-      /^(heal|undo)\.begin$/.test(kind) && atMs > lastInjectedMs && atMs <= firstHealedMs,
+  // A heal without an event of its own began with its first undo.
+  const begins = faults.flatMap(
+    ({ healing, healed: end }) =>
+      healing ?? told.filter(({ kind, atMs }) => kind === 'undo.begin' && end && atMs <= end.atMs),
   )
+  const begun = told.find((event) => event.atMs > lastInjectedMs && begins.includes(event))
   return [
     ...faults.map(({ injected, beganAtMs }) =>
       moment('fault-injected', { ...injected, atMs: beganAtMs }),
