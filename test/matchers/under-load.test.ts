@@ -226,6 +226,15 @@ test.for<[string, Case, RegExp]>([
     { ...late, judge: (it) => it.toHaveBeenAvailable({ phase: 'during', maxGapMs: 100_000 }) },
     LATE,
   ],
+  [
+    'an outage that only the heal ends within its limit',
+    {
+      ...late,
+      isDown: (age) => age > 2,
+      judge: (it) => it.toHaveBeenAvailable({ maxGapMs: 150_000, minAcknowledged: 5 }),
+    },
+    /^fail The writes were still down 20 s after the fault/,
+  ],
   ['late harm without its matcher', { ...late, judge: durable }, LATE],
   [
     'late harm after a kill',

@@ -137,9 +137,12 @@ function judgeRecords(
   const limits = together.verdict === 'false' ? [together] : [together, ...alone.filter(isNotTrue)]
   // A claim with a share says itself how many operations may fail.
   const mustLast = (claim.minRatio ?? claim.maxRatio) === undefined
+  const limitsTime = Math.min(maxOutageMs, claim.maxGapMs ?? Infinity) < Infinity
   const { phases, gaveUpNs = 0 } = clock
   const late =
-    mustLast && covers(phases, claim, gaveUpNs) ? judgeLateHarm(own, phases, gaveUpNs) : []
+    mustLast && covers(phases, claim, gaveUpNs)
+      ? judgeLateHarm(own, phases, gaveUpNs, limitsTime)
+      : []
   const parts = [...late, ...limits, ...downtime, ...latency]
   const doubts =
     phase === undefined ? unfinished(own, covered, clock.phases, downtime.length > 0) : []

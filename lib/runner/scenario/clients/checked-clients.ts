@@ -11,8 +11,8 @@ export interface LoadNotes {
   readonly downUntilHeal: OperationGroup | boolean
   /** The limit of each wait for steady service. */
   readonly waitMs: number
-  /** When the hold ended, if service was not steady then. */
-  gaveUpNs?: number
+  /** Set if service was not steady at the end of the hold: that moment, and the zones without a fault. */
+  gaveUp?: { readonly atNs: number; readonly zones: readonly string[] }
   /** What the scenario has claimed of the service. */
   readonly claims: ServiceClaim[]
   isLossMeasured?: true

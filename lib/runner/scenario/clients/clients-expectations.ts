@@ -279,7 +279,7 @@ export class ClientsExpectations extends Expectations {
         claim.fromHeal ?? ['recovering', 'after'].includes(claim.phase ?? ''),
       )
       const judgement = nameBrokenLimits(claim, given, (one) =>
-        checkService(records, one, { clockUncertaintyNs, phases, gaveUpNs: notes?.gaveUpNs }),
+        checkService(records, one, { clockUncertaintyNs, phases, gaveUpNs: notes?.gaveUp?.atNs }),
       )
       const examined = judgement.evidence.zones
         .filter((row) => claim.zones.includes(row.zone) && row.phase === provingPhase(claim))

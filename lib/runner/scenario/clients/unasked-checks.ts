@@ -5,7 +5,6 @@ import { conclude } from '../checks.ts'
 import type { CheckedClients, LoadNotes } from './checked-clients.ts'
 import type { Held } from './hold.ts'
 import { countLoss } from './measured-loss.ts'
-import { sparedZones } from './spared-zones.ts'
 import { GROUPS, groupsDown } from './clients-limits.ts'
 
 /**
@@ -39,9 +38,11 @@ function refuseLoss(clients: CheckedClients, { isLossMeasured }: LoadNotes): voi
 }
 
 function refuseLateHarm(clients: CheckedClients, notes: LoadNotes): void {
-  const { gaveUpNs, claims } = notes
+  const { gaveUp, claims } = notes
+  if (!gaveUp) return
+  const { atNs: gaveUpNs, zones } = gaveUp
   const { records, clockUncertaintyNs } = clients
-  const [zones, phases] = [sparedZones(clients, 'throughout'), clients.phases()]
+  const phases = clients.phases()
   const judged = [
     ...expectedOutages(clients, notes),
     ...claims.filter((claim) => covers(phases, claim, gaveUpNs)),

@@ -128,7 +128,8 @@ class Load {
     if (!clients.isRunning) return
     const held = await hold(clients, this.#time, notes)
     // The timeline rounds its times, and this moment must lie before the heal.
-    if (!held.isSteady) notes.gaveUpNs = clients.nowNs() - 1e6
+    const atNs = clients.nowNs() - 1e6
+    if (!held.isSteady) notes.gaveUp = { atNs, zones: sparedZones(clients, 'throughout') }
     clients.context.atEnd(async () => tellHold(clients, notes, held))
   }
 
