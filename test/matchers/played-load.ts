@@ -12,7 +12,8 @@ import {
 import { found, record } from '../../lib/verdict/checkers/testing/records.ts'
 import { TrialHistory } from '../../lib/verdict/trial/trial-history.ts'
 import { standIn } from './made-up-cluster.ts'
-import type { Stage } from './played-scenario.ts'
+import { play, type Stage } from './played-scenario.ts'
+import type { FaultName } from '../../lib/base/model/built-in-faults.ts'
 
 const ZONES = ['a', 'b']
 
@@ -141,3 +142,40 @@ export function load(stage: Stage, body: LoadBody, options: Options = {}): Promi
     ...options,
   })
 }
+
+export interface Case extends Options {
+  readonly fault?: FaultName
+  readonly run?: object
+  readonly container?: object
+  readonly before?: (stage: Stage) => Promise<unknown>
+  readonly body?: (stage: Stage, clients: Clients) => Promise<unknown>
+  readonly judge?: (checks: Clients['checks']) => Promise<unknown>
+}
+
+const available: NonNullable<Case['judge']> = (checks) =>
+  checks.toHaveBeenAvailable({ maxOutageMs: 100_000 })
+export const durable: typeof available = (checks) => checks.toHaveLostNothing()
+
+export async function playLoad({ fault = 'cordon-zone', judge = available, ...given }: Case) {
+  let clients: Clients | undefined
+  const played = await play(async (stage) => {
+    Object.assign(stage.context.run.options, given.run)
+    stage.pods.get('db-1')?.spec?.containers.push({ name: 'db', ...given.container })
+    await given.before?.(stage)
+    clients = await load(
+      stage,
+      (own) => given.body?.(stage, own) ?? stage.inject(fault, 'a'),
+      given,
+    )
+    await judge(clients.checks)
+  })
+  const lasted = played.faults.map(
+    ({ beganAtMs, healing }) => healing && Math.floor((healing.atMs - beganAtMs) / 1000),
+  )
+  const ranFor = Math.floor(
+    ((clients?.lastReadsAtMs ?? 0) - (played.faults[0]?.beganAtMs ?? 0)) / 1000,
+  )
+  return { ...played, lasted, ranFor, clients: clients! }
+}
+
+export const limited = (stage: Stage) => stage.inject('zone-outage', 'a', { limitSeconds: 70 })

@@ -21,7 +21,7 @@ export interface HoldTime {
   readonly isGiven: boolean
 }
 
-/** The time by which a hold has prolonged its faults, on the run's clock. */
+/** The time by which a hold has prolonged its faults, with its waits for steady service, on the run's clock. */
 export interface Held {
   readonly fromMs: number
   readonly untilMs: number
@@ -76,8 +76,8 @@ export async function hold(
   patience: Patience,
 ): Promise<Held> {
   const { timeline } = clients.context.run
-  const wasSteady = await steadyUnderFaults(clients, patience)
   const fromMs = timeline.nowMs()
+  const wasSteady = await steadyUnderFaults(clients, patience)
   const endMs = allowedEndMs(clients, time)
   const text = `watch the clients until ${formatDuration(endMs - lastSeenMs(clients))} after the fault`
   // A scenario's own time limit doesn't know of the hold.

@@ -1,0 +1,229 @@
+import { expect, test } from 'vitest'
+import { faultNumbers } from '../../lib/report/fault-numbers.ts'
+import { judgeGoals } from '../../lib/verdict/scenario/goals.ts'
+import { type Case, durable, limited, playLoad } from './played-load.ts'
+import { SCENARIO, seconds, type Stage } from './played-scenario.ts'
+
+const late: Case = { holdSeconds: 20, waitSeconds: 8, isDown: (age) => age > 15 }
+const lateWrites: Case = { ...late, isDown: (age, { kind }) => age > 15 && kind === 'insert' }
+const LATE = /^fail The writes were served steadily until about 1\d.* when the hold ended/
+const loss: Case = { holdSeconds: 0, losesWrites: true }
+const LOSS = /^fail .*7 of \d+ acknowledged writes were lost.* set the goal rpo, or call/
+const sickAfter = (after: number) => async (stage: Stage) =>
+  void seconds(after).then(() => (stage.problems = ['A replica has stopped.']))
+
+test.for<[string, Case, RegExp]>([
+  ['late harm below the limit', late, LATE],
+  [
+    'late harm after a slow body',
+    { ...late, body: async (on) => [await on.inject('cordon-zone', 'a'), await seconds(30)] },
+    LATE,
+  ],
+  [
+    'late harm in the phase during',
+    { ...late, judge: (it) => it.toHaveBeenAvailable({ phase: 'during', maxGapMs: 100_000 }) },
+    LATE,
+  ],
+  [
+    'an outage that only the heal ends within its limit',
+    {
+      ...late,
+      isDown: (age) => age > 2,
+      judge: (it) => it.toHaveBeenAvailable({ maxGapMs: 150_000, minAcknowledged: 5 }),
+    },
+    /^fail The writes were still down 20 s after the fault/,
+  ],
+  ['late harm without its matcher', { ...late, judge: durable }, LATE],
+  [
+    'late harm after a kill',
+    { ...late, fault: 'kill-process', staysDown: true, judge: durable },
+    LATE,
+  ],
+  [
+    'late harm before the judged phase',
+    { ...late, judge: (it) => it.toHaveBeenAvailable({ phase: 'after' }) },
+    LATE,
+  ],
+  [
+    'late harm after the judged phase',
+    { ...late, judge: (it) => it.toHaveBeenAvailable({ phase: 'before' }) },
+    LATE,
+  ],
+  [
+    'late harm beside the judged reads',
+    { ...lateWrites, judge: (it) => it.toHaveBeenAvailable({ of: 'reads' }) },
+    LATE,
+  ],
+  ['late harm beside expected reads', { ...late, downUntilHeal: 'reads', judge: durable }, LATE],
+  [
+    'late harm beside a zone that is cut off',
+    {
+      ...late,
+      fault: 'zone-partition',
+      judge: (it) => it.toHaveBeenAvailableIn(['a'], { downUntilHeal: true }),
+    },
+    LATE,
+  ],
+  ['late harm that is expected', { ...lateWrites, downUntilHeal: 'writes' }, /^pass/],
+  [
+    'late harm that the matcher expects',
+    { ...late, judge: (it) => it.toHaveBeenAvailable({ downUntilHeal: true }) },
+    /^pass/,
+  ],
+  [
+    'late harm within a given share',
+    { ...late, judge: (it) => it.toHaveBeenAvailable({ phase: 'during', minRatio: 0.2 }) },
+    /^pass/,
+  ],
+  [
+    'an outage from the start, where only loss is judged',
+    { ...late, isDown: () => true, judge: durable },
+    /^pass/,
+  ],
+  [
+    'a replica that applies nothing',
+    { lags: true, waitSeconds: 8, holdSeconds: 40 },
+    /^fail The reads were served steadily until about 30 s/,
+  ],
+  [
+    'a hold that the cluster forbids',
+    { body: limited, holdSeconds: 50 },
+    /^unknown .*held for 50.* because a pod would be evicted/,
+  ],
+  ['a loss', loss, LOSS],
+  ['a measured loss', { ...loss, judge: (it) => it.toHaveTheirLossMeasured() }, /^pass/],
+  ['a loss that is left to the goal', { ...loss, run: { goals: { rpoMs: 60_000 } } }, /^pass/],
+  [
+    'a loss without a fault',
+    { ...loss, run: { goals: { rpoMs: 60_000 } }, body: () => seconds(1), judge: async () => {} },
+    LOSS,
+  ],
+  ['no matcher', { holdSeconds: 0, judge: async () => {} }, /^unknown .*without a single check/],
+  [
+    'a database that stays sick',
+    { holdSeconds: 0, before: sickAfter(0) },
+    /^fail .*A replica has stopped/,
+  ],
+  [
+    'a database that is healthy too late after a kill',
+    {
+      fault: 'kill-process',
+      before: async (on) => [
+        await sickAfter(0)(on),
+        void seconds(330).then(() => (on.problems = [])),
+      ],
+    },
+    /^fail .*A replica has stopped/,
+  ],
+  [
+    'a database that gets sick after a kill',
+    { holdSeconds: 30, fault: 'kill-process', before: sickAfter(25) },
+    /^fail .*A replica has stopped/,
+  ],
+  [
+    'a database that an earlier fault keeps sick',
+    {
+      holdSeconds: 0,
+      judge: durable,
+      before: async (on) => [await sickAfter(0)(on), await on.inject('zone-outage', 'c')],
+    },
+    /^pass/,
+  ],
+])('the verdict on %s', async ([, given, wanted]) => {
+  expect((await playLoad(given)).told).toMatch(wanted)
+})
+
+const down: Case = {
+  holdSeconds: 40,
+  waitSeconds: 8,
+  isDown: (_age, { kind }) => kind === 'insert',
+}
+
+test.for<[string, Case, string]>([
+  ['that underLoad expects', { ...down, downUntilHeal: 'writes' }, 'true'],
+  [
+    'of both kinds',
+    {
+      ...down,
+      downUntilHeal: true,
+      isDown: () => true,
+      judge: (it) => it.toHaveBeenAvailable({ phase: 'after' }),
+    },
+    'true',
+  ],
+  [
+    'that the matcher expects',
+    { ...down, judge: (it) => it.toHaveBeenAvailable({ downUntilHeal: 'writes' }) },
+    'true',
+  ],
+  [
+    'while the hold waits for steady reads',
+    {
+      ...down,
+      downUntilHeal: 'writes',
+      waitSeconds: 30,
+      isDown: (age, { kind }) => kind === 'insert' || (age % 4 < 1 && age < 18),
+    },
+    'true',
+  ],
+  [
+    'that must happen',
+    {
+      ...down,
+      judge: (it) => it.toHaveBeenRefusedIn(['a', 'b'], { phase: 'during', of: 'writes' }),
+    },
+    'true',
+  ],
+  [
+    'that nobody expects',
+    { ...down, downUntilHeal: 'reads', judge: (it) => it.toHaveBeenAvailable({ phase: 'after' }) },
+    'false',
+  ],
+  [
+    'that outlasts the heal in zones without a limit',
+    {
+      ...down,
+      downUntilHeal: true,
+      waitSeconds: 40,
+      staysDown: true,
+      isDown: (age) => age < 65,
+      judge: durable,
+    },
+    'false',
+  ],
+  [
+    'that outlasts the heal',
+    { ...down, downUntilHeal: true, waitSeconds: 40, staysDown: true, isDown: (age) => age < 65 },
+    'false',
+  ],
+  [
+    'that no hold has prolonged',
+    {
+      ...down,
+      fault: 'kill-process',
+      downUntilHeal: true,
+      staysDown: true,
+      isDown: (age) => age < 30,
+    },
+    'false',
+  ],
+])('the goal rto and an outage %s', async ([, given, wanted]) => {
+  const { told, stage, clients, evidence } = await playLoad(given)
+  const zones = [...Map.groupBy(clients.records, ({ zone }) => zone)].map(([zone, records]) => ({
+    zone,
+    clockUncertaintyMs: 0,
+    operations: records.map((one) =>
+      Object.assign(one, { dueMs: one.dueNs / 1e6, doneMs: one.doneNs / 1e6 }),
+    ),
+  }))
+  const numbers = faultNumbers(
+    stage.events,
+    { scenario: SCENARIO, startedAtMs: 0, endedAtMs: 1e6 },
+    { zones },
+  )
+  expect([told, judgeGoals({ rtoMs: 15_000 }, { evidence, numbers })?.verdict]).toEqual([
+    'pass',
+    wanted,
+  ])
+  expect(numbers).toMatchObject([{ wasHeld: true }])
+})
