@@ -26,6 +26,7 @@ export interface Model {
   /** Replicas show no write that was made during a fault, until its heal. */
   readonly lags?: true
   readonly losesWrites?: true
+  readonly earlierWrites?: Clients['earlierWrites']
 }
 
 /** Clients that send five operations a second from each of two zones. */
@@ -36,6 +37,7 @@ class PlayedClients {
   readonly clockUncertaintyNs = 0
   readonly readsMayLag = true
   readonly checks: ClientsExpectations
+  readonly earlierWrites
   records: OperationRecord[] = []
   notes: Clients['notes']
   lastReadsAtMs = Infinity
@@ -47,6 +49,7 @@ class PlayedClients {
   constructor(stage: Stage, model: Model, { durationSeconds = 1800 }: LoadParams) {
     this.#stage = stage
     this.#model = model
+    this.earlierWrites = model.earlierWrites
     this.#durationNs = durationSeconds * 1e9
     this.context = stage.context
     this.startedAtMs = stage.timeline.nowMs()

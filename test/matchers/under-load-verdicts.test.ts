@@ -10,6 +10,13 @@ const lateWrites: Case = { ...late, isDown: (age, { kind }) => age > 15 && kind 
 const LATE = /^fail The writes were served steadily until about 1\d.* when the hold ended/
 const loss: Case = { holdSeconds: 0, losesWrites: true }
 const LOSS = /^fail .*7 of \d+ acknowledged writes were lost.* set the goal rpo, or call/
+const earlier = (lost: number, unread = 0): Case => ({
+  holdSeconds: 0,
+  earlierWrites: { count: 900, lost, unread },
+})
+const EARLIER = /^fail 3 of 900 acknowledged writes of earlier loads were lost/
+const measured: NonNullable<Case['judge']> = (it) => it.toHaveTheirLossMeasured()
+const RPO = { goals: { rpoMs: 60_000 } }
 const sickAfter = (after: number) => async (stage: Stage) =>
   void seconds(after).then(() => (stage.problems = ['A replica has stopped.']))
 
@@ -134,6 +141,17 @@ test.for<[string, Case, RegExp]>([
     'a loss without a fault',
     { ...loss, run: { goals: { rpoMs: 60_000 } }, body: () => seconds(1), judge: async () => {} },
     LOSS,
+  ],
+  ['earlier writes that are kept', { ...earlier(0), judge: durable }, /^pass/],
+  ['earlier writes that are lost', { ...earlier(3), judge: durable }, EARLIER],
+  ['earlier writes that no matcher asks for', earlier(3), EARLIER],
+  ['earlier writes under a goal', { ...earlier(3), run: RPO }, EARLIER],
+  ['earlier writes whose loss is measured', { ...earlier(3), judge: measured }, /^pass/],
+  ['earlier writes, measured under a goal', { ...earlier(3), judge: measured, run: RPO }, EARLIER],
+  [
+    'earlier writes that could not be read',
+    { ...earlier(0, 70), judge: durable },
+    /^unknown 70 of 900 .* could not be looked for/,
   ],
   ['no matcher', { holdSeconds: 0, judge: async () => {} }, /^unknown .*without a single check/],
   [

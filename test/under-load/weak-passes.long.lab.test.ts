@@ -53,6 +53,14 @@ test('a loss fails without a matcher', LIMIT, async () => {
   })
 })
 
+test("a load fails that loses an earlier load's write", LIMIT, async () => {
+  const { forgotten } = await runProject(['etcd/earlier-loads'])
+  expect(forgotten?.reason).toMatch(/^1 of [\d,]+ acknowledged writes of earlier loads was lost/)
+  const checks = forgotten?.evidence.filter(({ check }) => check === 'clients lose nothing')
+  expect(checks?.map(({ verdict }) => verdict)).toEqual(['true', 'true', 'false'])
+  expect(checks?.[1]?.summary).toContain('writes of earlier loads are still there')
+})
+
 test('a replica that stands still fails, and an expected outage meets rto', LIMIT, async () => {
   expect(await runProject(['mysql/held'], { RTO: '60s' })).toMatchObject({
     stale: { outcome: 'fail', errorClass: 'AvailabilityError' },

@@ -11,6 +11,7 @@ import { WatchHub } from '../../cluster/kube/watch/hub.ts'
 import { InconclusiveError } from '../../base/model/errors.ts'
 import { deadlineSignal, offTheClock, uninterrupted } from '../../base/std/deadline.ts'
 import { PodRecorder } from '../../cluster/probes/scheduling.ts'
+import type { KeptWrites } from './clients/earlier-writes.ts'
 import type { Adoption } from './deployment/adoption.ts'
 import type { Database } from './database.ts'
 import { deploy, reopen } from './deployment/deploy.ts'
@@ -90,6 +91,8 @@ export class ScenarioContext implements DatabaseContext, AsyncDisposable {
   }
   /** Timestamp of the last acknowledged write of each row, microseconds since 1970. */
   readonly lastWrites = new Map<string, number>()
+  /** The writes of the clients that have stopped, by the place to which they wrote. */
+  readonly keptWrites = new Map<string, KeptWrites>()
   /** Pods that are expected to wait for their zone. */
   readonly waiting: ScenarioPod[] = []
   #aws: Aws | undefined

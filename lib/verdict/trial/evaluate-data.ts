@@ -176,11 +176,12 @@ function count(value: number): string {
 /** No goal `rpo` allows this loss: the writes had outlasted a fault, and the database was whole again. */
 export function evaluateEarlierWrites(
   earlier: EarlierWrites | undefined,
+  unit: 'trial' | 'load' = 'trial',
 ): Pick<TrialFindings, 'wrong' | 'unknown'> {
   if (!earlier) return { wrong: [], unknown: [] }
   const { lost, unread } = earlier
   const share = (part: number): string =>
-    `${count(part)} of ${count(earlier.count)} acknowledged writes of earlier trials`
+    `${count(part)} of ${count(earlier.count)} acknowledged writes of earlier ${unit}s`
   const [was, it] = lost === 1 ? ['was', 'It was'] : ['were', 'They were']
   return {
     wrong:
@@ -189,7 +190,7 @@ export function evaluateEarlierWrites(
         : [
             {
               kind: 'lost-earlier-writes',
-              text: `${share(lost)} ${was} lost. ${it} still there when the last trial ended.`,
+              text: `${share(lost)} ${was} lost. ${it} still there when the last ${unit} ended.`,
             },
           ],
     unknown:

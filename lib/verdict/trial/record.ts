@@ -124,7 +124,7 @@ export interface Diagnosis extends Cause {
   readonly isFinal?: true
 }
 
-/** What has become of the acknowledged writes that earlier trials left in the same deployment. */
+/** What has become of the acknowledged writes that earlier trials or loads left in the same deployment. */
 export interface EarlierWrites {
   readonly count: number
   readonly lost: number

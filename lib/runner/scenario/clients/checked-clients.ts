@@ -4,6 +4,7 @@ import type { ScenarioContext } from '../context.ts'
 import type { OperationGroup } from '../../../verdict/checkers/operation-groups.ts'
 import type { FaultRecord } from '../faults/fault-record.ts'
 import type { ServiceClaim } from '../../../verdict/checkers/service.ts'
+import type { EarlierWrites } from '../../../verdict/trial/record.ts'
 
 /** What `underLoad` and the matchers of its clients tell each other. */
 export interface LoadNotes {
@@ -35,6 +36,8 @@ export interface CheckedClients {
   /** The schema or keyspace of zonefall's tables; undefined if the clients write elsewhere. */
   readonly dataName: string | undefined
   readonly notes?: LoadNotes | undefined
+  /** What these clients have found of the writes of the scenario's earlier ones. */
+  readonly earlierWrites?: EarlierWrites | undefined
   /** Where the clients run, and the faults that were over before they came. */
   readonly places: {
     readonly agents: readonly { readonly zone: string; readonly node: string | undefined }[]

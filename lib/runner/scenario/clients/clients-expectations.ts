@@ -24,7 +24,7 @@ import { resolveZones, type ZoneLike } from '../zones.ts'
 import type { CheckedClients } from './checked-clients.ts'
 import { toBeOnEveryReplica } from './clients-replicas.ts'
 import { claimsOf, nameBrokenLimits, REFUSED_MAX_RATIO } from './clients-limits.ts'
-import { judgeBank, judgeDurability, measuredLoss } from './measured-loss.ts'
+import { judgeBank, judgeDurability, judgeEarlierWrites, measuredLoss } from './measured-loss.ts'
 import {
   needsProof,
   type Phase,
@@ -140,7 +140,10 @@ export class ClientsExpectations extends Expectations {
     if (this.#clients.notes) this.#clients.notes.isLossMeasured = true
     const enough = { minAcknowledged: MIN_ACKNOWLEDGED }
     await this.check(['clients’ loss is measured', 'measure what was lost'], DataLossError, () =>
-      this.#ofLastReads(measuredLoss(judgeDurability(this.#clients, MIN_ACKNOWLEDGED), enough)),
+      this.#ofLastReads(
+        measuredLoss(judgeDurability(this.#clients, MIN_ACKNOWLEDGED), enough),
+        true,
+      ),
     )
   }
 
@@ -289,9 +292,17 @@ export class ClientsExpectations extends Expectations {
     }
   }
 
-  #ofLastReads(judgement: Judgement): Findings {
-    const { lastReadsAtMs: lookedAtMs } = this.#clients
-    return { ...findingsOf(judgement), examined: this.#acknowledgedWrites(), lookedAtMs }
+  #ofLastReads(judgement: Judgement, isMeasured = false): Findings {
+    const own = findingsOf(judgement)
+    const earlier = judgeEarlierWrites(this.#clients, isMeasured)
+    return {
+      ...own,
+      wrong: [...own.wrong, ...earlier.wrong],
+      unknown: [...(own.unknown ?? []), ...earlier.unknown],
+      summary: [own.summary, ...earlier.told].join(' '),
+      examined: this.#acknowledgedWrites(),
+      lookedAtMs: this.#clients.lastReadsAtMs,
+    }
   }
 
   #acknowledgedWrites(): number {

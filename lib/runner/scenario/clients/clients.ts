@@ -29,7 +29,7 @@ import {
   runNowNs,
 } from './install-clients.ts'
 import { tellLoss } from './measured-loss.ts'
-import type { LoadNotes } from './checked-clients.ts'
+import type { CheckedClients, LoadNotes } from './checked-clients.ts'
 
 /** Clients of the database in every zone, from their start to their stop. */
 export class Clients {
@@ -38,10 +38,15 @@ export class Clients {
   readonly #load: ClientsLoad
   readonly #database: Installed['database']
   readonly #places: Installed['places']
+  readonly #kept: Installed['kept']
+  /** The sets of earlier loads that they have read. */
+  readonly #otherSets = new Set<string>()
   /** Set if they run a team's load. */
   readonly #receipts: GivenReceipt[] | undefined
   /** @internal Set by `underLoad`. */
   notes: LoadNotes | undefined
+  /** @internal Set by `stop()`. */
+  earlierWrites: CheckedClients['earlierWrites']
   #histories: readonly ZoneHistory[] | undefined
   #stoppedAtMs: number | undefined
   #lastReadsAtMs = 0
@@ -72,11 +77,12 @@ export class Clients {
 
   private constructor(
     context: ScenarioContext,
-    { fleet, load, database, places, bundled, receipts }: Installed,
+    { fleet, load, database, places, bundled, receipts, kept }: Installed,
   ) {
     this.#receipts = bundled.load === undefined ? undefined : receipts
     this.context = context
     this.#places = places
+    this.#kept = kept
     this.#fleet = fleet
     this.#load = load
     this.#database = database
@@ -177,10 +183,17 @@ export class Clients {
   }
 
   #historiesSoFar(): ZoneHistory[] {
-    const histories = this.#fleet.histories()
+    const histories = this.#ownHistories()
     if (!this.#receipts) return histories
     const corrected = withoutReusedReceipts(histories.flatMap(({ records }) => records))
     return histories.map((one) => Object.assign({}, one, { records: one.records.map(corrected) }))
+  }
+
+  #ownHistories(): ZoneHistory[] {
+    const histories = this.#fleet.histories()
+    if (this.#otherSets.size === 0) return histories
+    const isOwn = ({ key }: OperationRecord): boolean => !this.#otherSets.has(key)
+    return histories.map((one) => Object.assign({}, one, { records: one.records.filter(isOwn) }))
   }
 
   /** @internal The time since the clients' start, as in their records. */
@@ -202,6 +215,18 @@ export class Clients {
       await this.#readEverything()
       if (this.readsMayLag) tellStaleness(this)
     })
+    // A trial does this after its repeated reads, and for its whole deployment.
+    if (!this.context.control.info.options.eachZone) await this.#lookForEarlierWrites()
+  }
+
+  async #lookForEarlierWrites(): Promise<void> {
+    const zones = this.histories.map(({ zone }) => zone)
+    const stoppedNs = (this.#lastReadsAtMs - this.startedAtMs) * 1e6
+    this.earlierWrites = await this.#kept.afterLoad(
+      new TrialHistory(this.records, this.readsMayLag, false),
+      { zones, stoppedNs },
+      (keys, receipts) => this.readOtherSets(keys, receipts),
+    )
   }
 
   /** @internal Reads everything once more, after `stop()`. The histories then have these reads too. */
@@ -217,6 +242,7 @@ export class Clients {
     keys: readonly string[],
     receipts: readonly GivenReceipt[],
   ): Promise<readonly OperationRecord[]> {
+    for (const key of keys) this.#otherSets.add(key)
     for (const receipt of receipts) this.#receipts?.push(receipt)
     await this.#fleet.passReceipts()
     const fromNs = this.nowNs()

@@ -11,6 +11,7 @@ import { resolveZones } from '../zones.ts'
 import type { CheckedClients } from './checked-clients.ts'
 import { banksOf, type ClientsLoad, loadOf, newLoadName } from './clients-load.ts'
 import type { LoadParams } from './clients-options.ts'
+import { KeptWrites } from './earlier-writes.ts'
 import { chooseOwnLoad } from './own-load.ts'
 import type { GivenReceipt } from '../../../base/model/operation.ts'
 import { refuseLimit } from '../../../base/model/statements.ts'
@@ -43,6 +44,8 @@ export interface Installed {
   readonly load: ClientsLoad
   readonly database: ClientsDatabase & { readonly access: OperationAccess }
   readonly places: CheckedClients['places']
+  /** The writes of the scenario's other clients that these can read. */
+  readonly kept: KeptWrites
 }
 
 /** Starts an agent in each zone, and makes their schedules. */
@@ -112,7 +115,10 @@ export async function installClients(
     }),
   )
   const healedBefore = context.faultState.caused.filter(({ healer }) => healer)
-  return { fleet, bundled, receipts, load, database, places: { agents, healedBefore } }
+  const place = JSON.stringify([ofApplication !== undefined, dataName, statements, file])
+  const kept = context.keptWrites.get(place) ?? new KeptWrites()
+  context.keptWrites.set(place, kept)
+  return { fleet, bundled, receipts, load, database, places: { agents, healedBefore }, kept }
 }
 
 /** The run's clock to the nanosecond; the timeline rounds it. */

@@ -5,6 +5,7 @@ import { BANK_ACCOUNTS, OPENING_BALANCE } from '../../../traffic/workloads/bank.
 import { checkBank } from '../../../verdict/checkers/bank.ts'
 import { isOf } from '../../../verdict/checkers/operation-groups.ts'
 import { faultBeginNs } from '../../../verdict/checkers/phases.ts'
+import { evaluateEarlierWrites } from '../../../verdict/trial/evaluate-data.ts'
 import type { CheckedClients } from './checked-clients.ts'
 
 /**
@@ -46,6 +47,28 @@ export function judgeDurability(
   minAcknowledged: number,
 ): Judgement<DurabilityEvidence> {
   return checkDurability(clients.records, checkerOptions(clients, minAcknowledged))
+}
+
+/**
+ * What has become of the writes of the scenario's earlier loads. No goal `rpo` allows their loss.
+ *
+ * @param isMeasured whether the scenario only counts the loss
+ * @returns sentences; `told` are those of a check that passes
+ */
+export function judgeEarlierWrites(
+  { earlierWrites, context }: CheckedClients,
+  isMeasured: boolean,
+): Record<'wrong' | 'unknown' | 'told', string[]> {
+  if (!earlierWrites) return { wrong: [], unknown: [], told: [] }
+  const findings = evaluateEarlierWrites(earlierWrites, 'load')
+  const lost = findings.wrong.map(({ text }) => text)
+  const isAllowed = isMeasured && context.run.options.goals?.rpoMs === undefined
+  const kept = `The ${earlierWrites.count.toLocaleString('en-US')} acknowledged writes of earlier loads are still there.`
+  return {
+    wrong: isAllowed ? [] : lost,
+    unknown: findings.unknown.map(({ text }) => text),
+    told: lost.length > 0 ? lost : [kept],
+  }
 }
 
 export function judgeBank(

@@ -4,7 +4,7 @@ import { checkService, covers, type ServiceClaim } from '../../../verdict/checke
 import { conclude } from '../checks.ts'
 import type { CheckedClients, LoadNotes } from './checked-clients.ts'
 import type { Held } from './hold.ts'
-import { countLoss } from './measured-loss.ts'
+import { countLoss, judgeEarlierWrites } from './measured-loss.ts'
 import { groupsDown } from './clients-limits.ts'
 import type { Verdict } from '../../../base/model/verdict.ts'
 import { judgeLateHarm } from '../../../verdict/checkers/late-harm.ts'
@@ -17,6 +17,7 @@ import { GROUPS, isOf } from '../../../verdict/checkers/operation-groups.ts'
 export function checkUnasked(clients: CheckedClients, notes: LoadNotes): void {
   try {
     refuseLoss(clients, notes)
+    refuseEarlierLoss(clients, notes)
     refuseLateHarm(clients, notes)
   } catch (error) {
     clients.context.state.isStale = true
@@ -38,6 +39,12 @@ function refuseLoss(clients: CheckedClients, { isLossMeasured }: LoadNotes): voi
     ],
     summary,
   })
+}
+
+function refuseEarlierLoss(clients: CheckedClients, { isLossMeasured }: LoadNotes): void {
+  const { wrong } = judgeEarlierWrites(clients, isLossMeasured ?? false)
+  if (wrong.length === 0) return
+  conclude(clients.context.control, 'clients lose nothing', DataLossError, { wrong, summary: '' })
 }
 
 function refuseLateHarm(clients: CheckedClients, notes: LoadNotes): void {

@@ -1,4 +1,4 @@
-import type { KeptWrites } from '../zone-test/earlier-writes.ts'
+import type { KeptWrites } from '../clients/earlier-writes.ts'
 import type { Layout } from '../zone-test/moved-pods.ts'
 
 /**

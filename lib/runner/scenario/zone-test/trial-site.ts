@@ -15,7 +15,7 @@ import { findEscaped } from '../faults/clear-existing.ts'
 import { liveZone } from '../faults/fault-zones.ts'
 import { openApplicationSite, type ApplicationSite } from './application-site.ts'
 import { cutOffAccess } from './cut-off-client.ts'
-import { KeptWrites } from './earlier-writes.ts'
+import { KeptWrites } from '../clients/earlier-writes.ts'
 import type { TrialWorld } from './run-trial.ts'
 import { servedServices } from './served-services.ts'
 import { switchOver } from './switch-over.ts'
@@ -86,7 +86,7 @@ export const liveSite = {
       stop: async () => void (await Promise.all([clients.stop(), application?.clients.stop()])),
       readAgain: () => clients.readAgain(),
       earlierWrites: ({ stoppedNs = Infinity }) =>
-        kept.afterTrial(
+        kept.afterLoad(
           history(),
           { zones: [plan.zone, ...plan.others], stoppedNs },
           (keys, receipts) => clients.readOtherSets(keys, receipts),

@@ -42,7 +42,7 @@ function deployment(): (
 ) => Promise<EarlierWrites | undefined> {
   const kept = new KeptWrites()
   return (history, ...answers) =>
-    kept.afterTrial(history, END, async (keys) => {
+    kept.afterLoad(history, END, async (keys) => {
       const answer = answers.shift()
       if (answer instanceof Error) throw answer
       return keys.map((key) => read(key, answer))
@@ -88,12 +88,9 @@ test.for([
       return new TrialHistory(records, false, true)
     }
     const kept = new KeptWrites()
-    await kept.afterTrial(withReceipts('first', ['1', '2', '3']), END, async () => [])
-    const earlier = await kept.afterTrial(
-      withReceipts('second', [next]),
-      END,
-      async (_, receipts) =>
-        receipts.length === 3 ? [{ ...read('first', known), missed: [] }] : [],
+    await kept.afterLoad(withReceipts('first', ['1', '2', '3']), END, async () => [])
+    const earlier = await kept.afterLoad(withReceipts('second', [next]), END, async (_, receipts) =>
+      receipts.length === 3 ? [{ ...read('first', known), missed: [] }] : [],
     )
     expect(earlier).toMatchObject(fate)
   },

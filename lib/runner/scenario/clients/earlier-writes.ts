@@ -18,20 +18,20 @@ type Write = Pick<OperationRecord, 'key' | 'value' | 'receipt'>
 const MAX_ROUNDS = 3
 
 /**
- * The acknowledged ids that were there at the end of their trials. A trial's own sets are only
+ * The acknowledged ids that were there at the end of their loads. A load's own sets are only
  * minutes old. They can't show that a member came back without older data, and later took over.
  */
 export class KeptWrites {
   readonly #idsBySet = new Map<string, readonly Write[]>()
 
   /**
-   * Looks for the writes of the earlier trials, and then adds those of this one.
+   * Looks for the writes of the earlier loads, and then adds those of this one.
    *
    * @param zones those of all clients
-   * @param stoppedNs the end of this trial's load; Infinity if it broke off before its last reads
-   * @returns undefined if there are none, or if this trial's own last reads are in doubt
+   * @param stoppedNs the end of this load; Infinity if it broke off before its last reads
+   * @returns undefined if there are none, or if this load's own last reads are in doubt
    */
-  async afterTrial(
+  async afterLoad(
     history: TrialHistory,
     { zones, stoppedNs }: { readonly zones: readonly string[]; readonly stoppedNs: number },
     read: ReadSets,
@@ -50,13 +50,13 @@ export class KeptWrites {
     return earlier
   }
 
-  /** Forgets the lost ids, so that only one trial fails for them. */
+  /** Forgets the lost ids, so that only one load fails for them. */
   async #lookFor(read: ReadSets, { acknowledged }: TrialHistory): Promise<EarlierWrites> {
     const reused = new Set(acknowledged.flatMap(({ receipt }) => receipt ?? []))
     const unread = new Map(this.#idsBySet)
     const count = countOf(unread)
     for (let round = 0; round < MAX_ROUNDS && unread.size > 0; round += 1) {
-      // An error must not hide what the trial has found. Its step in the timeline records it.
+      // An error must not hide what the load has found. Its step in the timeline records it.
       const reads = await read([...unread.keys()], receiptsIn([...unread.values()].flat())).catch(
         () => [],
       )
