@@ -23,13 +23,7 @@ import type { ResourceSnapshot } from '../../lib/runner/run/records.ts'
 import { withoutReplacements } from '../../lib/runner/undo/leaks/leak-scope.ts'
 import { RUN_FILES } from '../../lib/runner/run/run.ts'
 import { RUN_DIR_VARIABLE } from '../../lib/runner/supervisor/scenario-worker.ts'
-import {
-  CRASH_AT,
-  CRASH_DEFECT,
-  CRASH_STEPS_FILE,
-  crashStepSchema,
-  OBSERVED,
-} from './crash-hook.ts'
+import { CRASH_AT, CRASH_DEFECT, CRASH_STEPS_FILE, crashStepSchema } from './crash-hook.ts'
 import type { CrashDefect, CrashStep } from './crash-hook.ts'
 import type { CrashFaultName } from './crash-faults.ts'
 import { createOwnNamespace } from '../benches/own-namespace.ts'
@@ -44,8 +38,8 @@ export type Recovery = (typeof RECOVERIES)[number]
 
 export interface CrashCase {
   readonly fault: CrashFaultName
-  /** Counted from 1. If there is no such step, the run goes on to its end. */
-  readonly step: number | typeof OBSERVED
+  /** A name, or a number from 1. If there is no step with that number, the run goes on to its end. */
+  readonly step: number | string
   readonly recovery: Recovery
   readonly defect?: CrashDefect
 }
@@ -149,13 +143,14 @@ export class CrashBench implements AsyncDisposable {
     const steps = readNdjson(join(dir, CRASH_STEPS_FILE), (line) => crashStepSchema.parse(line))
     const killedAt =
       killed.signal === 'SIGKILL'
-        ? steps.records.find(({ step, text }) => step === one.step || text === one.step)
+        ? steps.records.find(({ step, name }) => step === one.step || name === one.step)
         : undefined
     const due = pendingOf(readJournal(join(dir, RUN_FILES.journal))).map(({ undo }) => undo.kind)
     const killedMs = performance.now()
     const problems = killedAt
       ? await livesOn(dir)
       : endedByItself(dir, killed, steps.records.length)
+    if (!killedAt && typeof one.step === 'string') problems.push(`It has no step ${one.step}.`)
     if (isElsewhere) {
       // Only this test may read the run's files.
       dir = join(this.#out, `lost-${runId}`)
@@ -258,7 +253,10 @@ export class CrashBench implements AsyncDisposable {
 
   /** Moves the runs' folders away, so that no later run finds and undoes them. */
   async #setAside({ fault, step }: CrashCase): Promise<string> {
-    const folder = join(this.#out, `failed-${fault}-${step}-${randomLetters(4)}`)
+    const folder = join(
+      this.#out,
+      `failed-${fault}-${`${step}`.replace('/', '-')}-${randomLetters(4)}`,
+    )
     await mkdir(folder)
     for (const id of await this.#runs()) await rename(join(this.#out, id), join(folder, id))
     return folder

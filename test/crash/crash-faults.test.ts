@@ -1,11 +1,20 @@
 import { expect, test } from 'vitest'
-import { faultOf, SHARES_CODE_WITH, SINGLE_FAULTS } from './crash-faults.ts'
+import { faultOf, OWN_UNDOS, SINGLE_FAULTS } from './crash-faults.ts'
+import { UNDO_EXAMPLES } from './undo-examples.ts'
 
-test.for(SINGLE_FAULTS.filter((name) => name in SHARES_CODE_WITH))(
-  '%s makes only the calls of a fault that is crashed at every step',
-  (name) => {
-    const model = SINGLE_FAULTS.find((other) => other === SHARES_CODE_WITH[name])!
-    expect(SHARES_CODE_WITH).not.toHaveProperty(model)
-    expect(faultOf(model).calls).toEqual(expect.arrayContaining([...faultOf(name).calls]))
-  },
-)
+const callsOf = (faults: typeof SINGLE_FAULTS) =>
+  new Set(faults.flatMap((name) => faultOf(name).calls.map(([, call]) => call)))
+const models = SINGLE_FAULTS.filter((name) => name in OWN_UNDOS)
+
+test('some fault is crashed around each kind of undo that a fault has', () => {
+  const ofFaults = Object.entries(UNDO_EXAMPLES).filter(([, one]) => typeof one !== 'string')
+  expect(ofFaults.length).toBeGreaterThan(10)
+  expect(Object.values(OWN_UNDOS).flat()).toEqual(
+    expect.arrayContaining(ofFaults.map(([kind]) => kind)),
+  )
+})
+
+test('only a reboot, which has no undo, makes a call that no fault is crashed around', () => {
+  const others = callsOf(SINGLE_FAULTS).difference(callsOf(models))
+  expect(others).toEqual(new Set(['RebootInstances']))
+})

@@ -4,9 +4,10 @@ import { frozenZone } from '../../lib/faults/frozen-nodes.ts'
 import { faultNamed } from '../../lib/faults/index.ts'
 import { isolatedZone } from '../../lib/faults/isolated-nodes.ts'
 import { CAPACITY_CALLS } from '../../lib/faults/zone-outage.ts'
+import type { Undo } from '../../lib/base/model/journal.ts'
 import { FAULT_NAMES } from '../../lib/base/model/scenario.ts'
 import { everyKind } from './crash-every-kind.ts'
-import { CRASH_LIMIT_MINUTES } from './crash-hook.ts'
+import { CRASH_LIMIT_MINUTES, MOMENTS, OBSERVED, stepName } from './crash-hook.ts'
 import { type CausedFaults, causeTrial, type CrashSite } from './crash-site.ts'
 import { CONTAINERS } from '../benches/probe-set.ts'
 
@@ -23,19 +24,31 @@ export type CrashFaultName = (typeof CRASH_FAULTS)[number]
 export const SINGLE_FAULTS = CRASH_FAULTS.filter((name) => name !== EVERY_KIND)
 
 /**
- * Faults whose journal is written by the code of another fault. That other fault is crashed at every
- * step, and these only once, while all their undos are due.
+ * The kinds of undo around whose first change a fault is crashed. Other faults make those changes with
+ * the same code, or have nothing to undo. `thaw-nodes` ends three different programs.
  */
-export const SHARES_CODE_WITH: Readonly<Partial<Record<CrashFaultName, CrashFaultName>>> = {
-  'stop-instance': 'zone-outage',
-  'power-cut': 'zone-outage',
-  'two-zone-outage': 'zone-outage',
-  'slow-volume': 'stall-volume',
-  'zone-volume-stall': 'stall-volume',
-  'zone-link-cut': 'zone-packet-loss',
-  'zone-delay': 'zone-packet-loss',
-  'kill-process': 'pause-process',
-  [BY_FORCE]: 'detach-volume',
+export const OWN_UNDOS: Readonly<Partial<Record<CrashFaultName, readonly Undo['kind'][]>>> = {
+  'cordon-zone': ['set-unschedulable'],
+  'pause-process': ['continue-process'],
+  'out-of-service': ['remove-taint'],
+  'terminate-instance': ['await-replacement'],
+  'detach-volume': ['remount-volume'],
+  'stall-volume': ['stop-experiment'],
+  'zone-outage': ['delete-schedule', 'resume-processes', 'start-instances'],
+  'zone-partition': ['delete-acl', 'restore-acl-association'],
+  'capacity-outage': ['restore-capacity', 'terminate-launched'],
+  'zone-packet-loss': ['delete-object', 'thaw-nodes'],
+  'patch-object': ['restore-fields'],
+  [FROZEN]: ['thaw-nodes'],
+  [ISOLATED]: ['thaw-nodes'],
+}
+
+/** The steps at which a fault is crashed by default. */
+export function namedSteps(fault: CrashFaultName): string[] {
+  const around = (OWN_UNDOS[fault] ?? []).flatMap((kind) =>
+    MOMENTS.map((moment) => stepName(kind, moment)),
+  )
+  return [OBSERVED, ...around]
 }
 
 const detachByForce: typeof detachVolume = {

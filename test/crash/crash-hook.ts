@@ -3,11 +3,11 @@ import { appendFileSync } from 'node:fs'
 import { basename, dirname, join } from 'node:path'
 import { z } from 'zod'
 import { NdjsonAppender } from '../../lib/base/std/ndjson.ts'
-import { journalEntrySchema } from '../../lib/base/model/journal.ts'
+import { journalEntrySchema, type Undo } from '../../lib/base/model/journal.ts'
 import { RUN_FILES } from '../../lib/runner/run/run.ts'
 
 /**
- * The step at which a process is killed: a number from 1, or its text. If absent, none is killed.
+ * The step at which a process is killed: a number from 1, or its name. If absent, none is killed.
  */
 export const CRASH_AT = 'ZONEFALL_CRASH_AT'
 /** A planted defect, by its name in `CRASH_DEFECTS`. */
@@ -30,6 +30,16 @@ export const CRASH_DEFECTS = [
 ] as const
 export type CrashDefect = (typeof CRASH_DEFECTS)[number]
 
+/**
+ * The steps of a change that have names: its intent is written, its call is made, and it is taken back.
+ * After the other two, the journal says what has happened, and the next change's steps follow.
+ */
+export const MOMENTS = ['intended', 'made', 'reverted'] as const
+
+export function stepName(kind: Undo['kind'], moment: (typeof MOMENTS)[number]): string {
+  return `${kind}/${moment}`
+}
+
 /** How long a process stops and waits to be killed. */
 const STAND_STILL_MS = 60_000
 
@@ -42,8 +52,8 @@ const STAND_STILL_MS = 60_000
 export class CrashHook {
   #at: string
   readonly #victim: number
-  /** The action of each intent, by its id. */
-  readonly #actions = new Map<string, string>()
+  /** The intents, by their ids. */
+  readonly #intents = new Map<string, { readonly action: string; readonly undo: Undo }>()
   #reached = 0
 
   /** @param victim process id of the supervisor, or of the process that cleans up */
@@ -79,14 +89,14 @@ export class CrashHook {
   }
 
   /** Counts one step. If it is the chosen one, the victim is killed here. */
-  step(dir: string, text: string, meanwhile: 'stand still' | 'go on'): void {
+  step(dir: string, text: string, meanwhile: 'stand still' | 'go on', name = text): void {
     if (text === OBSERVED && process.env[CRASH_DEFECT] === 'fault-not-observed') {
       throw new Error('The fault was not observed (planted).')
     }
     this.#reached += 1
-    const line = JSON.stringify({ step: this.#reached, text, meanwhile })
+    const line = JSON.stringify({ step: this.#reached, name, text, meanwhile })
     appendFileSync(join(dir, STEPS_FILE), `${line}\n`)
-    if (![String(this.#reached), text].includes(this.#at)) return
+    if (![String(this.#reached), name].includes(this.#at)) return
     if (process.env[CRASH_DEFECT] === 'worker-lives-on') {
       spawn('sleep', ['60'], { detached: true, stdio: 'ignore' }).unref()
     }
@@ -101,15 +111,22 @@ export class CrashHook {
   #around(dir: string, record: unknown, write: () => void, note: (more: unknown) => void): void {
     const { step, id, at, ...entry } = journalEntrySchema.parse(record)
     if ('undo' in entry) {
-      this.#actions.set(id, entry.action)
+      this.#intents.set(id, entry)
       const defect = process.env[CRASH_DEFECT]
       if (defect !== 'intent-not-written') write()
       if (defect === 'undo-left-out') note({ step: 'undone', id, at })
-      return this.step(dir, `intent written: ${entry.action}`, 'stand still')
+      const name = stepName(entry.undo.kind, 'intended')
+      return this.step(dir, `intent written: ${entry.action}`, 'stand still', name)
     }
-    const action = this.#actions.get(id) ?? id
+    const { action = id, undo } = this.#intents.get(id) ?? {}
     const isUndo = step === 'undone' || step === 'undo-failed'
-    this.step(dir, `${isUndo ? 'taken back' : 'call made'}, not noted: ${action}`, 'stand still')
+    const name = stepName(undo?.kind ?? 'none', isUndo ? 'reverted' : 'made')
+    this.step(
+      dir,
+      `${isUndo ? 'taken back' : 'call made'}, not noted: ${action}`,
+      'stand still',
+      name,
+    )
     write()
     return this.step(dir, `noted as ${step}: ${action}`, 'go on')
   }
@@ -118,6 +135,6 @@ export class CrashHook {
 /** The step at which a fault is in effect. */
 export const OBSERVED = 'observed'
 
-export const crashStepSchema = z.object({ step: z.int(), text: z.string() })
+export const crashStepSchema = z.object({ step: z.int(), name: z.string(), text: z.string() })
 export type CrashStep = z.infer<typeof crashStepSchema>
 export { STEPS_FILE as CRASH_STEPS_FILE }

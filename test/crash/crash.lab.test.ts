@@ -7,8 +7,8 @@ import { TRIED_UNDOS } from './crash-every-kind.ts'
 import { OBSERVED } from './crash-hook.ts'
 
 /**
- * One crash for every kind of undo that faults have. `npm run crash-test` tries every step of every
- * fault, but takes long.
+ * One crash for every kind of undo that faults have. `npm run crash-test` also crashes
+ * the faults between their steps, but takes long.
  */
 let bench: CrashBench
 let out = ''

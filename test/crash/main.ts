@@ -12,34 +12,27 @@ import {
   RECOVERIES,
   type Recovery,
 } from './crash-bench.ts'
-import { CRASH_DEFECTS as DEFECTS, type CrashDefect, OBSERVED } from './crash-hook.ts'
+import { CRASH_DEFECTS as DEFECTS, type CrashDefect } from './crash-hook.ts'
 import {
   CRASH_FAULTS,
   type CrashFaultName,
-  SHARES_CODE_WITH,
+  namedSteps,
   SINGLE_FAULTS as NAMES,
   takesCapacity,
 } from './crash-faults.ts'
 
 /**
- * `npm run crash-test`: kills the supervisor at every journal step of every fault, then has the
- * changes undone and checks that everything is as before. A fault that shares another's code gets
- * one crash. It prints one line per case, and as the last line `N passed, N failed, N skipped`.
+ * `npm run crash-test`: kills the supervisor at the journal steps of each fault, then has the
+ * changes undone and checks that everything is as before. It prints one line per case, and as the
+ * last line `N passed, N failed, N skipped`.
  */
 
 /** More steps than any fault has. It stops the test if a run never ends. */
 const MAX_STEPS = 60
 
-interface Place {
-  readonly fault: CrashFaultName
-  readonly step: number
-}
-
 interface Flags {
   readonly fault?: readonly CrashFaultName[]
-  readonly step?: number
-  readonly from?: Place
-  readonly toStep?: number
+  readonly step?: CrashCase['step']
   readonly everyStep?: true
   readonly recovery?: Recovery
   readonly defect?: CrashDefect
@@ -49,13 +42,9 @@ interface Flags {
 
 async function main(): Promise<number> {
   const flags = parse()
+  const { fault: chosen = NAMES } = flags
   if (flags.list) {
-    for (const fault of chosenFaults(flags)) {
-      const { first, last } = stepsOf(fault, flags)
-      const end = last === MAX_STEPS ? 'its end' : `step ${last}`
-      const steps = first === last ? `step ${first}` : `from step ${first} to ${end}`
-      console.log(`${fault}: ${isCrashedOnce(fault, flags) ? 'when it is observed' : steps}`)
-    }
+    for (const fault of chosen) console.log(`${fault}: ${namedSteps(fault).join(', ')}`)
     return 0
   }
   const counts = { passed: 0, failed: 0, skipped: 0 }
@@ -63,20 +52,9 @@ async function main(): Promise<number> {
   const beganMs = performance.now()
   {
     await using bench = await CrashBench.start(flags.lab, out)
-    const chosen = chosenFaults(flags)
     for (const [index, fault] of chosen.entries()) {
-      const { first, last } = stepsOf(fault, flags)
       try {
-        if (isCrashedOnce(fault, flags)) {
-          await crashAt(bench, { fault, step: OBSERVED }, flags, counts)
-          continue
-        }
-        for (let step = first; step <= last; step += 1) {
-          if (!(await crashAt(bench, { fault, step }, flags, counts))) break
-          if (flags.step !== undefined || step < MAX_STEPS) continue
-          counts.failed += 1
-          console.log(`✘  ${fault}: not at its end after ${MAX_STEPS} steps; raise MAX_STEPS`)
-        }
+        await crashFault(bench, fault, flags, counts)
       } catch (error) {
         // If the lab is broken, further results would mean nothing.
         counts.failed += 1
@@ -90,6 +68,24 @@ async function main(): Promise<number> {
   console.log(`done in ${formatDuration(performance.now() - beganMs)}`)
   console.log(`${counts.passed} passed, ${counts.failed} failed, ${counts.skipped} skipped`)
   return counts.failed === 0 && counts.skipped === 0 && counts.passed > 0 ? 0 : 1
+}
+
+async function crashFault(
+  bench: CrashBench,
+  fault: CrashFaultName,
+  flags: Flags,
+  counts: Record<'passed' | 'failed', number>,
+): Promise<void> {
+  if (flags.step !== undefined || !flags.everyStep) {
+    const steps = flags.step === undefined ? namedSteps(fault) : [flags.step]
+    for (const step of steps) await crashAt(bench, { fault, step }, flags, counts)
+    return
+  }
+  for (let step = 1; step <= MAX_STEPS; step += 1) {
+    if (!(await crashAt(bench, { fault, step }, flags, counts))) return
+  }
+  counts.failed += 1
+  console.log(`✘  ${fault}: not at its end after ${MAX_STEPS} steps; raise MAX_STEPS`)
 }
 
 /**
@@ -116,32 +112,13 @@ async function crashAt(
 
 /** Chooses the way to recover. The cases take turns, and each fault begins with another way. */
 function recoveriesOf(step: CrashCase['step'], fault: CrashFaultName): Recovery[] {
-  if (step === OBSERVED) return ['cleanup']
-  const found = RECOVERIES[(step + CRASH_FAULTS.indexOf(fault)) % RECOVERIES.length] ?? 'cleanup'
+  const turn = typeof step === 'number' ? step : namedSteps(fault).indexOf(step)
+  const found = RECOVERIES[(turn + CRASH_FAULTS.indexOf(fault)) % RECOVERIES.length] ?? 'cleanup'
   if (found !== 'elsewhere') return [found]
   // Only the lab can run out of capacity, and only EKS has records of runs. So an outage has fewer
   // steps on EKS, and the step of the same number on the lab is another one.
   if (fault === 'capacity-outage') return ['cleanup']
-  return takesCapacity(fault) ? [found, 'cleanup'] : [found]
-}
-
-function chosenFaults({ fault: chosen = NAMES, from }: Flags): readonly CrashFaultName[] {
-  return from === undefined ? chosen : chosen.slice(Math.max(0, chosen.indexOf(from.fault)))
-}
-
-function isCrashedOnce(fault: CrashFaultName, { step, from, toStep, everyStep }: Flags): boolean {
-  const asksForSteps = everyStep || (step ?? toStep) !== undefined || from?.fault === fault
-  return fault in SHARES_CODE_WITH && !asksForSteps
-}
-
-function stepsOf(
-  fault: CrashFaultName,
-  { step, from, toStep }: Flags,
-): Record<'first' | 'last', number> {
-  return {
-    first: step ?? (from?.fault === fault ? from.step : 1),
-    last: step ?? toStep ?? MAX_STEPS,
-  }
+  return typeof step === 'number' && takesCapacity(fault) ? [found, 'cleanup'] : [found]
 }
 
 function print(id: string, recovery: Recovery, outcome: CrashOutcome): void {
@@ -149,22 +126,20 @@ function print(id: string, recovery: Recovery, outcome: CrashOutcome): void {
   const mark = problems.length === 0 ? '✔' : '✘'
   const what = killedAt ? `${killedAt.text}; ${recovery}` : 'goes to its end'
   const times = `${formatDuration(elapsedMs)}, of this recovery ${formatDuration(recoveryMs)}`
-  console.log(cleanLine(`${mark}  ${id.padEnd(26)} ${what} (${times})`))
+  console.log(cleanLine(`${mark}  ${id.padEnd(48)} ${what} (${times})`))
   for (const problem of problems) console.log(boundText(`     ${cleanLine(problem)}`, 4000))
 }
 
 function parse(): Flags {
   const program = new Command('npm run crash-test --')
-    .description("Kills the supervisor at every step of every fault's journal; needs the lab.")
+    .description("Kills the supervisor at the steps of each fault's journal; needs the lab.")
     .option('--fault <name>', 'this fault alone; may be given more than once', addFault)
-    .option('--step <number>', 'this step alone, counted from 1', stepNumber)
-    .option('--from <fault:step>', 'go on where an earlier crash test ended', place)
-    .option('--to-step <number>', 'end each fault after this step', stepNumber)
-    .option('--every-step', 'also for the faults that share the code of another')
+    .option('--step <step>', 'this step alone: a name from --list, or a number from 1', parseStep)
+    .option('--every-step', 'each step of the journal, and not only those of --list')
     .option('--recovery <how>', `always this one of ${RECOVERIES.join(', ')}`, recovery)
     .option('--defect <name>', `plant one, which must be red: ${DEFECTS.join(', ')}`, plantedDefect)
     .option('--lab <name>', 'which lab; one that is up is used and left up', 'crash-test')
-    .option('--list', 'print the faults and steps that are chosen, and run nothing')
+    .option('--list', 'print the faults and their default steps, and run nothing')
     .addHelpText(
       'after',
       `\nFaults: ${NAMES.join(', ')}\n\nExample:\n  npm run crash-test -- --fault power-cut --step 3`,
@@ -179,15 +154,10 @@ function addFault(value: string, before: readonly CrashFaultName[] = []): CrashF
   return [...before, value]
 }
 
-function stepNumber(value: string): number {
+function parseStep(value: string): CrashCase['step'] {
   if (/^[1-9]\d*$/.test(value)) return Number(value)
-  throw new InvalidArgumentError('It must be a number from 1.')
-}
-
-function place(value: string): Place {
-  const [fault = '', step = '1'] = value.split(':')
-  if (!isFault(fault)) throw new InvalidArgumentError('It must look like power-cut:3.')
-  return { fault, step: stepNumber(step) }
+  if (NAMES.some((fault) => namedSteps(fault).includes(value))) return value
+  throw new InvalidArgumentError('It must be a name from --list, or a number from 1.')
 }
 
 function recovery(value: string): Recovery {

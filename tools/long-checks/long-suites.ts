@@ -3,7 +3,7 @@ import type { ScenarioInfo } from '../../lib/base/model/scenario.ts'
 import { fileStem } from '../../lib/runner/project/collect.ts'
 import { readFilters } from '../../lib/runner/plan/read-filters.ts'
 import { CASES, PAGE_TESTS } from '../../test/breadth/cases.ts'
-import { SHARES_CODE_WITH, SINGLE_FAULTS } from '../../test/crash/crash-faults.ts'
+import { namedSteps, OWN_UNDOS, SINGLE_FAULTS } from '../../test/crash/crash-faults.ts'
 import { DEFECT_RUNS } from '../../test/defects/list.ts'
 import { VERDICT_CASES } from '../../test/verdicts/answers.ts'
 import type { LabTest } from '../check/lab-tests.ts'
@@ -15,6 +15,9 @@ const ONLY_ON_THE_LAB: readonly string[] = ['capacity', 'legacy', 'launch-legacy
 
 /** The time to boot the lab of `npm run night`, and for its `init`, `doctor` and audit. */
 const NIGHT_SETUP_MINUTES = 2
+
+/** The median time of a crash, rounded up. After a termination, a volume takes six minutes to move. */
+const CRASH_MINUTES = { usual: 0.5, termination: 7.5 }
 
 /** All cases of the long suites. A case must keep its name, because that decides its weekday. */
 export function longSuites(tests: readonly LabTest[], scenarios: readonly ScenarioInfo[]): Part[] {
@@ -77,28 +80,18 @@ function verdicts(): Part[] {
   }))
 }
 
+/** The faults that are crashed only once share a lab. */
 function crashes(): Part[] {
-  const crash = (name: string, minutes: number, ...args: readonly string[]): Part => ({
-    name: `crash:${name}`,
-    minutes,
-    command: npmScript('crash-test', ...args),
-    counts: 'step',
-  })
-  return SINGLE_FAULTS.flatMap((fault) => {
-    const only = ['--fault', fault]
-    if (fault in SHARES_CODE_WITH) return crash(fault, 2, ...only)
-    if (fault === 'zone-packet-loss') {
-      // Its witnesses give it about 35 steps.
-      return [
-        crash(`${fault}:1`, 12, ...only, '--to-step', '20'),
-        crash(`${fault}:21`, 15, ...only, '--from', `${fault}:21`),
-      ]
+  const groups = Map.groupBy(SINGLE_FAULTS, (fault) => (fault in OWN_UNDOS ? fault : 'others'))
+  return [...groups].map(([name, faults]) => {
+    const each = name === 'terminate-instance' ? CRASH_MINUTES.termination : CRASH_MINUTES.usual
+    const steps = faults.flatMap((fault) => namedSteps(fault))
+    return {
+      name: `crash:${name}`,
+      minutes: Math.ceil(steps.length * each) + 1,
+      command: npmScript('crash-test', ...faults.flatMap((fault) => ['--fault', fault])),
+      counts: 'step',
     }
-    if (fault !== 'terminate-instance') {
-      return crash(fault, /outage|partition|out-of-service/.test(fault) ? 10 : 5, ...only)
-    }
-    // Each step waits six minutes for a volume. In these two, the journal lags behind the cluster.
-    return [2, 5].map((step) => crash(`${fault}:${step}`, 8, ...only, '--step', `${step}`))
   })
 }
 
