@@ -1,6 +1,5 @@
 import type { FaultContext, FaultEffect, FaultPlan } from '../../lib/faults/fault.ts'
 import { zoneOutage } from '../../lib/faults/zone-outage.ts'
-import { awaitNodesUsable } from '../../lib/cluster/kube/node-state.ts'
 import { InconclusiveError } from '../../lib/base/model/errors.ts'
 import { randomLetters } from '../../lib/base/std/ids.ts'
 import type { ScenarioContext } from '../../lib/runner/scenario/context.ts'
@@ -47,13 +46,4 @@ export function withoutCordonsNoted(context: FaultContext): FaultContext {
       pending: () => log.pending(),
     },
   }
-}
-
-/** Reconnects a zone that is cut off, if there is one, without the scenario's knowledge. */
-export async function endPartition({ run, faultContext }: ScenarioContext): Promise<void> {
-  const cuts = run.journal.pending().filter(({ undo }) => undo.kind === 'restore-acl-association')
-  if (cuts.length === 0) return
-  await faultContext.takeBack(cuts.map(({ id }) => id))
-  const nodes = run.target.zones.flatMap((zone) => zone.nodes.map(({ name }) => name))
-  await awaitNodesUsable(run.cluster, nodes)
 }

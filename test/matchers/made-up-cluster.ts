@@ -88,7 +88,7 @@ export class MadeUpCluster {
       snapshot: () => run.cluster,
       waiting: [],
       faultState: { caused: [] },
-      seams: { whilePending: async () => undefined, whileHeld: async () => undefined },
+      seams: { whileHeld: async () => undefined },
       ready: async () => undefined,
       deployment: () => this.#deployment,
       record: async (name: string) => new PodRecorder(this.#hub(), name),

@@ -1,4 +1,3 @@
-import type { Cluster } from '../../cluster/kube/client/cluster.ts'
 import type { FaultContext, FaultEffect, FaultPlan } from '../../faults/fault.ts'
 import type { ManifestObject } from '../../cluster/manifests/manifest-object.ts'
 import type { OperationRecord } from '../../base/model/operation.ts'
@@ -31,8 +30,6 @@ export interface Seams<Context extends DatabaseContext> {
   minAvailable(asked: number): number
   /** After a pod whose node is away was marked for deletion. */
   whileHeld(pod: WatchedPod<Context>): Promise<void>
-  /** While a pod waits for its zone. */
-  whilePending(cluster: Cluster, nodes: readonly string[]): Promise<void>
   /** Before a zone is opened again. Nobody uses the volume of the waiting pod at that time. */
   whileClosed(context: Context, pods: readonly WatchedPod<Context>[]): Promise<void>
   /** After pods were deleted all at once. */
@@ -55,7 +52,6 @@ export const NO_SABOTAGE: Seams<DatabaseContext> = {
   repair: (repair) => repair(),
   minAvailable: (asked) => asked,
   whileHeld: nothing,
-  whilePending: nothing,
   whileClosed: nothing,
   afterMassDeletion: nothing,
   beforeLastReads: nothing,

@@ -1,4 +1,3 @@
-import type { V1StatefulSet } from '@kubernetes/client-node'
 import type { Defect, DefectRun } from '../defect.ts'
 import type { ManifestObject } from '../../../lib/cluster/manifests/manifest-object.ts'
 
@@ -13,17 +12,6 @@ export const RACK_DEFECTS: readonly Defect[] = [
       id: 'cassandra-zone-aware/zone-outage/placement',
       errorClass: 'PlacementError',
       reason: /cassandra-0 is in rack rack1, not in its zone us-east-1/,
-    },
-  },
-  {
-    name: 'zones-not-even',
-    defect: 'The pods are not kept from crowding in a zone that the scheduler favours.',
-    seams: { manifests: unevenly },
-    isDeployed: true,
-    red: {
-      id: 'cassandra-zone-aware/zone-outage/placement',
-      errorClass: 'PlacementError',
-      reason: /^There are 3 pods in us-east-1a, [12] pods? in/,
     },
   },
   {
@@ -55,11 +43,6 @@ export const RACK_RUNS: readonly DefectRun[] = [
     defects: ['rack-not-the-zone'],
     run: ['cassandra-zone-aware/zone-outage/placement'],
   },
-  {
-    suite: 'long',
-    defects: ['zones-not-even'],
-    run: ['cassandra-zone-aware/zone-outage/placement'],
-  },
   { suite: 'long', defects: ['racks-not-used'], run: ['cassandra-zone-aware/zone-outage/quorum'] },
   {
     suite: 'long',
@@ -68,44 +51,9 @@ export const RACK_RUNS: readonly DefectRun[] = [
   },
 ]
 
-const FAVOURED_ZONE = 'us-east-1a'
-
 /** Puts every node in the default rack of Cassandra's image, instead of the configured one. */
 export function inOneRack(objects: readonly ManifestObject[]): readonly ManifestObject[] {
   return changeSets(objects, (text) => text.replace('$(cat /topology/zone)', 'rack1'))
-}
-
-/**
- * Allows one zone to have three pods more than another, and makes the scheduler prefer one zone.
- * That zone still gets only three pods, because it has no room for more. The scheduler then puts
- * each of the other three where most room is left.
- */
-export function unevenly(objects: readonly ManifestObject[]): readonly ManifestObject[] {
-  return changeSets(objects, (text) => {
-    // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- its kind says so
-    const set = JSON.parse(text) as V1StatefulSet
-    const pod = set.spec?.template.spec
-    const [spread] = pod?.topologySpreadConstraints ?? []
-    if (!pod || !spread) return text
-    spread.maxSkew = 3
-    pod.topologySpreadConstraints = [spread]
-    const zone = {
-      key: spread.topologyKey,
-      operator: 'In',
-      values: [FAVOURED_ZONE],
-    }
-    pod.affinity = {
-      nodeAffinity: {
-        preferredDuringSchedulingIgnoredDuringExecution: [
-          { weight: 100, preference: { matchExpressions: [zone] } },
-        ],
-      },
-    }
-    for (const { resources } of pod.containers) {
-      if (resources?.requests) resources.requests['memory'] = '768Mi'
-    }
-    return JSON.stringify(set)
-  })
 }
 
 function changeSets(

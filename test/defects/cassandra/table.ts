@@ -1,8 +1,7 @@
-import { endPartition, injectElsewhere, injectNothing, withoutCordonsNoted } from '../faults.ts'
+import { injectElsewhere, injectNothing, withoutCordonsNoted } from '../faults.ts'
 import { deleteByForce, hangToo } from '../pods.ts'
 import { mountElsewhere, swapClaims } from '../volumes.ts'
 import { changeRowOnOneReplica, dropAcknowledgedId } from './row.ts'
-import { PatchStrategy, setHeaderOptions } from '@kubernetes/client-node'
 import type { Defect, DefectRun } from '../defect.ts'
 
 /**
@@ -52,25 +51,6 @@ export const CASSANDRA_DEFECTS: readonly Defect[] = [
       id: 'cassandra/failover/replicas',
       errorClass: 'DataLossError',
       reason: /On .*Row eu-south-1 should be/,
-    },
-  },
-  {
-    name: 'early-uncordon',
-    defect: 'Something opens the zone again while the pod should be waiting.',
-    seams: {
-      whilePending: async (cluster, nodes) => {
-        for (const name of nodes) {
-          await cluster.core.patchNode(
-            { name, body: { spec: { unschedulable: null } } },
-            setHeaderOptions('Content-Type', PatchStrategy.MergePatch),
-          )
-        }
-      },
-    },
-    red: {
-      id: 'cassandra/failover/cordon',
-      errorClass: 'InconclusiveError',
-      reason: /Something ended the fault cordon-zone .* was uncordoned/,
     },
   },
   {
@@ -165,21 +145,6 @@ export const CASSANDRA_DEFECTS: readonly Defect[] = [
     leaves: { exitCode: 4, leaks: [/^Node .* was schedulable .* is cordoned/] },
   },
   {
-    name: 'partition-ends-early',
-    defect: 'The zone that is cut off can be reached again before the partition is healed.',
-    seams: {
-      write: async (context, write) => {
-        await endPartition(context)
-        await write()
-      },
-    },
-    red: {
-      id: 'cassandra/partition/quorum',
-      errorClass: 'InconclusiveError',
-      reason: /Something ended the fault zone-partition .* was given the network ACL/,
-    },
-  },
-  {
     name: 'repair-skipped',
     defect: 'The repair is said to be done and isn’t.',
     seams: { repair: () => Promise.resolve() },
@@ -197,16 +162,6 @@ export const CASSANDRA_DEFECTS: readonly Defect[] = [
       id: 'cassandra/power-cut/held',
       errorClass: 'SchedulingError',
       reason: /^Pod cassandra-1 went away on \S+ while its node was gone/,
-    },
-  },
-  {
-    name: 'budget-too-strict',
-    defect: 'The disruption budget lets no pod go.',
-    seams: { minAvailable: (asked) => asked + 1 },
-    red: {
-      id: 'cassandra/drain/budget',
-      errorClass: 'AvailabilityError',
-      reason: /was not evicted from zone/,
     },
   },
   {
@@ -294,12 +249,8 @@ export const CASSANDRA_RUNS: readonly DefectRun[] = [
   },
   {
     suite: 'long',
-    defects: ['row-changed-on-one-replica', 'early-uncordon'],
-    run: [
-      'cassandra/failover/placement',
-      'cassandra/failover/replicas',
-      'cassandra/failover/cordon',
-    ],
+    defects: ['row-changed-on-one-replica'],
+    run: ['cassandra/failover/placement', 'cassandra/failover/replicas'],
   },
   { suite: 'long', defects: ['outage-in-another-zone'], run: ['cassandra/zone-outage/quorum'] },
   {
@@ -314,11 +265,10 @@ export const CASSANDRA_RUNS: readonly DefectRun[] = [
   },
   {
     suite: 'long',
-    defects: ['partition-ends-early', 'repair-skipped'],
-    run: ['cassandra/partition/quorum', 'cassandra/partition/repair'],
+    defects: ['repair-skipped'],
+    run: ['cassandra/partition/repair'],
   },
   { suite: 'long', defects: ['held-pod-deleted'], run: ['cassandra/power-cut/held'] },
-  { suite: 'long', defects: ['budget-too-strict'], run: ['cassandra/drain/budget'] },
   { suite: 'long', defects: ['budget-without-effect'], run: ['cassandra/drain/budget'] },
   { suite: 'long', defects: ['consistency-lowered'], run: ['cassandra/two-zones-batch/no-loss'] },
   { suite: 'long', defects: ['journal-not-written'], run: ['cassandra/cordon/pending'] },

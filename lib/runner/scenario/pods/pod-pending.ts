@@ -39,7 +39,6 @@ const CHECK = 'stays pending'
 export async function toStayPending(pod: ScenarioPod, options: PendingOptions): Promise<void> {
   const { context, deployment, name } = pod
   const { recorder, oldUid } = pod.deletion()
-  const { cluster } = context.run
   const { namespace } = deployment.workload
   const { reasons } = options
   const open = context.faultState.caused.filter(({ awaitsHeal }) => awaitsHeal)
@@ -49,7 +48,6 @@ export async function toStayPending(pod: ScenarioPod, options: PendingOptions): 
   context.waiting.push(pod)
 
   await untilReplaced(pod, recorder, oldUid)
-  await context.seams.whilePending(cluster, reasons.closedNodes)
   const first = await explained(pod, recorder, oldUid, namespace, reasons)
   const holdMs = holdMsOf(options)
   const heldFromMs = performance.now()
