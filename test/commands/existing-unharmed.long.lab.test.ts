@@ -13,11 +13,13 @@ import { INIT_FILES } from '../../lib/cli/init/steps.ts'
 import { CONTEXTS, type NewEksCluster, startNewEksCluster } from '../benches/new-eks-cluster.ts'
 import { SHOP, UsersDatabase, type UsersSetup } from '../benches/users-database.ts'
 
-const SETUPS: readonly (UsersSetup & { readonly killedOn: string })[] = [
+/** Each database has a whole run on one target, and a killed one on the other. */
+const SETUPS: readonly (UsersSetup & Record<'wholeRun' | 'killedOn', string>)[] = [
   {
     setup: 'postgresql-sync',
     name: `${SHOP}/pg`,
     servers: 'cnpg.io/podRole=instance',
+    wholeRun: '--target kubeconfig existing/each-zone/partition',
     killedOn: 'eks',
     kinds: ['clusters.postgresql.cnpg.io'],
     // The test's login owns these rows, so it could drop them.
@@ -27,6 +29,7 @@ const SETUPS: readonly (UsersSetup & { readonly killedOn: string })[] = [
     setup: 'patroni-sync',
     name: `${SHOP}/patroni`,
     servers: 'app=patroni',
+    wholeRun: '--target eks',
     killedOn: 'kubeconfig',
     kinds: [],
     psql: 'PGPASSWORD=$PATRONI_SUPERUSER_PASSWORD /usr/lib/postgresql/17/bin/psql -qAt -h 127.0.0.1 -U postgres -c "$0"',
@@ -75,16 +78,13 @@ describe.for(SETUPS)('$setup', { timeout: 20 * MINUTE_MS }, (setup) => {
   }, 30 * MINUTE_MS)
   afterAll(() => lab[Symbol.asyncDispose]())
 
-  test.for(['--target eks', '--target kubeconfig existing/each-zone/partition'])(
-    "a run in the primary's zone changes nothing: %s",
-    async (options) => {
-      const zone = await shop.primaryZone()
-      const { exitCode, stdall } = await run(`${options} --zone ${zone} --out reports`)
-      expect(stdall).toContain(`The servers of ${setup.name} are back.`)
-      expect(exitCode).toBe(0)
-      await expectUnharmed()
-    },
-  )
+  test("a run in the primary's zone changes nothing", async () => {
+    const zone = await shop.primaryZone()
+    const { exitCode, stdall } = await run(`${setup.wholeRun} --zone ${zone} --out reports`)
+    expect(stdall).toContain(`The servers of ${setup.name} are back.`)
+    expect(exitCode).toBe(0)
+    await expectUnharmed()
+  })
 
   test('another machine cleans up after a run that was killed during a fault', async () => {
     const running = run(

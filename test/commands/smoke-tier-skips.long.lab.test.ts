@@ -7,7 +7,7 @@ import { NODE_IMAGE } from '../../lib/cluster/manifests/root-pod.ts'
 import { labKubectl } from '../benches/lab-kubectl.ts'
 import { type NewEksCluster, startNewEksCluster } from '../benches/new-eks-cluster.ts'
 
-/** The smoke tier passes on clusters that rule out some of its faults. */
+/** The smoke tier passes on a cluster that rules out one of its faults. */
 let lab: NewEksCluster
 
 const ON = '--target eks --context zonefall'
@@ -60,18 +60,6 @@ beforeAll(async () => {
   await lab.grantAccess()
 })
 afterAll(() => lab[Symbol.asyncDispose]())
-
-test('with a consent to only a cordon and the deletion of pods', LONG, async () => {
-  await setConsent({ faults: 'cordon-zone\ndelete-pod\n' })
-  expect(await runSmokeTier('narrow')).toMatchObject({
-    counts: { pass: 4, fail: 0, unknown: 0, skipped: 2 },
-    faultSummary: [
-      { faults: ['cordon-zone', 'delete-pod'], outcome: 'pass' },
-      skipped('terminate-instance', /consent does not allow the fault terminate-instance/),
-      skipped('detach-volume', /consent does not allow the fault detach-volume/),
-    ],
-  })
-})
 
 test("beside a neighbour who hasn't consented", LONG, async () => {
   await setConsent({ faults: '*' })

@@ -147,9 +147,9 @@ test('nobody is left to heal: the nodes come back, also one whose program was ki
 })
 
 /** Longer than the eviction of pods, and the six minutes after which volumes are detached by force. */
-const HELD_MS = 15 * 60_000
+const HELD_MS = 8 * 60_000
 
-test('a partition and a freeze heal after 15 minutes', { timeout: 2 * HELD_MS }, async () => {
+test('a partition and a freeze heal after eight minutes', { timeout: 2 * HELD_MS }, async () => {
   const run = await bench.run()
   const faults = [
     await cause(faultNamed('zone-partition', false), withoutEc2(run), b),

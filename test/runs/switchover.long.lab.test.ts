@@ -7,27 +7,25 @@ import { INSTALL_ROOT } from '../../lib/base/std/installation.ts'
 
 const BENCH = join(INSTALL_ROOT, 'test/benches/switch-around.ts')
 
-test.for(['patroni-sync valkey', 'mongodb mysql-group postgresql-sync'])(
-  'each candidate becomes the primary: %s',
-  { timeout: 20 * 60_000 },
-  async (names) => {
-    const setups = names.split(' ')
-    await using project = await mkdtempDisposable(join(tmpdir(), 'zonefall-switchover-'))
-    for (const setup of setups) {
-      await mkdir(join(project.path, 'scenarios', setup), { recursive: true })
-      await writeFile(
-        join(project.path, 'scenarios', setup, 'switchover.scenario.ts'),
-        `import { switchAround } from ${JSON.stringify(BENCH)}\nswitchAround()\n`,
-      )
-    }
-    const args = ['run', 'switchover', '--parallel', '2', '--timers', 'short']
-    const { stdout, exitCode } = await $({
-      cwd: project.path,
-      env: { ...process.env, ZONEFALL_LAB: 'switchover-test', NO_COLOR: '1' },
-      nothrow: true,
-      verbose: true,
-    })`${process.execPath} ${join(INSTALL_ROOT, 'lib/cli/main.ts')} ${args} --out ${join(INSTALL_ROOT, 'reports/switchover')}`
-    expect(stdout).toContain(`${setups.length} scenarios passed`)
-    expect(exitCode).toBe(0)
-  },
-)
+/** The drivers of MongoDB and Valkey have such tests in their own folders. */
+const SETUPS = ['patroni-sync', 'mysql-group', 'postgresql-sync']
+
+test('each candidate becomes the primary', { timeout: 20 * 60_000 }, async () => {
+  await using project = await mkdtempDisposable(join(tmpdir(), 'zonefall-switchover-'))
+  for (const setup of SETUPS) {
+    await mkdir(join(project.path, 'scenarios', setup), { recursive: true })
+    await writeFile(
+      join(project.path, 'scenarios', setup, 'switchover.scenario.ts'),
+      `import { switchAround } from ${JSON.stringify(BENCH)}\nswitchAround()\n`,
+    )
+  }
+  const args = ['run', 'switchover', '--parallel', '2', '--timers', 'short']
+  const { stdout, exitCode } = await $({
+    cwd: project.path,
+    env: { ...process.env, ZONEFALL_LAB: 'switchover-test', NO_COLOR: '1' },
+    nothrow: true,
+    verbose: true,
+  })`${process.execPath} ${join(INSTALL_ROOT, 'lib/cli/main.ts')} ${args} --out ${join(INSTALL_ROOT, 'reports/switchover')}`
+  expect(stdout).toContain(`${SETUPS.length} scenarios passed`)
+  expect(exitCode).toBe(0)
+})

@@ -16,7 +16,7 @@ import { pauseProcess } from '../../lib/faults/pause-process.ts'
 import { readRun } from '../../lib/report/read-run.ts'
 import { FaultBench } from '../benches/fault-bench.ts'
 
-/** Pauses and kills on one lab: first of unusual containers, and then of each sample database. */
+/** Pauses and kills on one lab: first of unusual containers, and then in the images of the databases. `cassandra/process` covers Cassandra. */
 const NAME = 'signals'
 const namespace = 'default'
 let bench: FaultBench

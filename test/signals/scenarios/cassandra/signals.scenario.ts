@@ -1,3 +1,0 @@
-import { signals } from '../../signals.ts'
-
-signals({ query: 'SELECT key FROM system.local' })

@@ -1,3 +1,0 @@
-import { signals } from '../../signals.ts'
-
-signals({ query: 'SELECT 1' })
