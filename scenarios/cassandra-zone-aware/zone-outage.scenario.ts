@@ -1,7 +1,7 @@
 import { scenario } from '../../fixtures/index.ts'
 
 /**
- * Six pods of `cassandra:5.0` whose racks are their zones: each zone has two pods and a copy of
+ * Six pods of `cassandra:5.0` whose racks are their zones: each zone has two pods and a replica of
  * each key. The ring of manifests/cassandra doesn't promise that; `cassandra/one-rack` counts what
  * the same outage costs there.
  */

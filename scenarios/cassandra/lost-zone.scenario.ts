@@ -2,9 +2,9 @@ import { scenario } from '../../fixtures/index.ts'
 
 /**
  * A zone doesn't come back, and its machines and volumes are lost for good. There are two ways to get the
- * third copy of each row again in another zone: an empty node replaces the lost one
+ * third replica of each row again in another zone: an empty node replaces the lost one
  * (`replace_address_first_boot`), or the lost volume is restored from its last snapshot. The report
- * says how long that took, from the loss until each row had all its copies. A restored node lacks
+ * says how long that took, from the loss until each row had all its replicas. A restored node lacks
  * what was written between the snapshot and the loss. Hints don't bring that back, so it needs a repair.
  */
 const needs = { zones: 3, capabilities: ['exec', 'ec2', 'outage'] } as const
@@ -15,7 +15,7 @@ scenario(
   'replace',
   {
     title:
-      'an empty node in another zone replaces a lost one, and each row has all its copies again',
+      'an empty node in another zone replaces a lost one, and each row has all its replicas again',
     tags,
     tier: 'full',
     needs,

@@ -5,6 +5,7 @@ import { PreflightError } from '../../base/model/errors.ts'
 import { budgetMs } from '../../base/std/budgets.ts'
 import { defaultKubeconfig } from '../../cluster/targets/kubeconfig.ts'
 import { LAB_COMMAND } from '../../cluster/targets/lab.ts'
+import { checkLabel } from '../../base/wording/check-label.ts'
 import { checkTarget, type TargetOptions } from '../../runner/project/choose-target.ts'
 import { checkCluster } from './cluster.ts'
 import { checkExisting } from './existing.ts'
@@ -12,11 +13,6 @@ import { checkSafety } from './safety.ts'
 import { checkSecrets } from './secrets.ts'
 import type { ExistingFlags } from '../../runner/plan/discover.ts'
 import { type Finding, findingSchema } from './finding.ts'
-
-/** The JSON keeps the released names of these checks. */
-function labelOf(check: string): string {
-  return check.replace(/\bright(?=s?$)/, 'permission')
-}
 
 /** Carries out `zonefall doctor`. */
 export async function doctor(
@@ -27,13 +23,13 @@ export async function doctor(
     console.log(JSON.stringify(findings, null, 2))
   } else {
     for (const { check, state, text, todo } of findings) {
-      console.log(`${state.padEnd(8)} ${labelOf(check)}: ${text}`)
+      console.log(`${state.padEnd(8)} ${checkLabel(check)}: ${text}`)
       if (todo !== undefined) console.log(`${' '.repeat(9)}→ ${todo}`)
     }
   }
   const problems = findings.filter(({ state }) => state === 'problem')
   if (problems.length > 0) {
-    const about = [...new Set(problems.map(({ check }) => labelOf(check)))].join(', ')
+    const about = [...new Set(problems.map(({ check }) => checkLabel(check)))].join(', ')
     throw new PreflightError(
       `${problems.length} of ${findings.length} checks found a problem: ${about}.`,
     )

@@ -1,3 +1,4 @@
+import { checkLabel } from '../../base/wording/check-label.ts'
 import { productTitle } from '../recognition/products.ts'
 import { allDatabases } from '../recognition/known-databases.ts'
 import type { ExistingDatabase } from '../../base/model/existing-database.ts'
@@ -31,7 +32,9 @@ export function factsOf({ found, candidate, notes }: Discovery): [subject: strin
 }
 
 export function discoveryText(discovery: Discovery): string[] {
-  const lines = factsOf(discovery).map(([subject, text]) => `  ${subject.padEnd(9)} ${text}`)
+  const lines = factsOf(discovery).map(
+    ([subject, text]) => `  ${checkLabel(subject).padEnd(11)} ${text}`,
+  )
   return [`Found ${discovery.found.name}:`, ...lines]
 }
 

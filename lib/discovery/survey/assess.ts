@@ -138,7 +138,7 @@ function resultOf(
   const left =
     mode.decides === 'kubernetes'
       ? 'a server is left that can be the primary'
-      : `a majority of ${mode.decides === 'copies' ? 'copies' : 'votes'} is left`
+      : `a majority of ${mode.decides === 'copies' ? 'replicas' : 'votes'} is left`
   const scheduler = members
     .map(({ template }) => template.spec?.schedulerName)
     .find((name) => name && name !== 'default-scheduler')

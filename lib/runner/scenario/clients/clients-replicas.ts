@@ -39,7 +39,7 @@ export async function toBeOnEveryReplica(
   const { withinSeconds } = options
   const measures = withinSeconds === undefined ? [] : [timeWithoutCopies(clients, withinSeconds)]
   const how = repaired
-    ? `after a repair, before which ${first.missing.length} copies of them were missing`
+    ? `after a repair, before which the replicas lacked ${first.missing.length} writes in all`
     : `made equal by ${replicas.madeEqualBy}`
   conclude(context.control, 'clients’ ids are on every replica', DataLossError, {
     wrong: [
@@ -80,7 +80,7 @@ function timeWithoutCopies(clients: CheckedClients, limitSeconds: number) {
   const seconds = Math.ceil(clients.sinceFaultMs() / 1000)
   return {
     of: 'rows',
-    what: 'time until each had all its copies again',
+    what: 'time until each was on every replica again',
     value: `${seconds} s`,
     limit: `at most ${limitSeconds} s`,
     holds: seconds <= limitSeconds,

@@ -35,7 +35,12 @@ export async function scenarioClients(
   const own = load ? basename(load) : statements && 'your statements'
   const isService =
     access.writesTo?.startsWith(`${addresses.writes}.`) && !addresses.writes.includes('.')
-  const summary = `The clients ${own ? `run ${own}. They ` : ''}write to ${isService ? 'the Service ' : ''}${addresses.writes} and read from ${addresses.reads}${usage || '.'}`
+  const writes = `${isService ? 'the Service ' : ''}${addresses.writes}`
+  const ways =
+    addresses.writes === addresses.reads
+      ? `write to and read from ${writes}`
+      : `write to ${writes} and read from ${addresses.reads}`
+  const summary = `The clients ${own ? `run ${own}. They ` : ''}${ways}${usage || '.'}`
   context.run.timeline.emit({ kind: NOTICE, text: summary })
   context.control.evidence({ check: 'the settings of the clients', verdict: 'true', summary })
   return Clients.prepare(
