@@ -69,3 +69,13 @@ test('--hold needs a scenario with a fault', () => {
   expect(withFaults(['zone-outage']).selected).toMatchObject([{ options: { typicalSeconds: 100 } }])
   expect(() => withFaults([])).toThrow('no chosen scenario has one')
 })
+
+test.for([
+  ['that declares no time', 'shop/own/a', 1],
+  ['with a measured time', 'cassandra/failover/detach', 0],
+] as const)('--hold adds to the estimate of a scenario %s', ([, id, withoutTypicalSeconds]) => {
+  const info = { ...other, id, options: { tags: [], faults: ['zone-outage' as const] } }
+  const held = estimateRunTime(chooseScenarios([info], { filters: [id], hold: 900_000 }).selected)
+  const { onAwsSeconds } = estimateRunTime([info])
+  expect(held).toMatchObject({ withoutTypicalSeconds, onAwsSeconds: onAwsSeconds + 1800 })
+})

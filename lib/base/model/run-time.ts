@@ -27,7 +27,7 @@ export interface RunTime {
   readonly onAwsSeconds: number
 }
 
-type Scenario = Pick<ScenarioInfo, 'id' | 'options'>
+type Scenario = Pick<ScenarioInfo, 'id' | 'options' | 'heldSeconds'>
 
 /** The estimate for a scenario without a typical time. */
 const UNKNOWN_SECONDS = 600
@@ -39,11 +39,16 @@ export function estimateRunTime(
   scenarios: readonly Scenario[],
   measured: MeasuredTimes = MEASURED,
 ): RunTime {
-  const known = knownSeconds(scenarios, measured).filter((seconds) => seconds !== undefined)
+  const each = knownSeconds(scenarios, measured)
+  const known = each.filter((seconds) => seconds !== undefined)
   const start = scenarios.length === 0 ? 0 : measured.startSeconds
   const typicalSeconds = known.reduce((sum, seconds) => sum + seconds, start)
-  const withoutTypicalSeconds = scenarios.length - known.length
-  const all = typicalSeconds + withoutTypicalSeconds * UNKNOWN_SECONDS
+  const unknown = scenarios.filter((_, index) => each[index] === undefined)
+  const all = unknown.reduce(
+    (sum, { heldSeconds = 0 }) => sum + UNKNOWN_SECONDS + heldSeconds,
+    typicalSeconds,
+  )
+  const withoutTypicalSeconds = unknown.length
   return { typicalSeconds, withoutTypicalSeconds, onAwsSeconds: all * TIMES_AS_LONG_ON_AWS }
 }
 
@@ -75,11 +80,19 @@ function knownSeconds(
   return scenarios.map((scenario, index) => {
     const { eachZone, typicalSeconds } = scenario.options
     // The declared time of a trial includes --hold, but not the deployment that all trials share.
-    const seconds = eachZone ? typicalSeconds : measured.scenarios[scenario.id]?.seconds
+    const seconds = eachZone ? typicalSeconds : measuredSeconds(scenario, measured)
     if (seconds === undefined) return typicalSeconds
     const before = scenarios[index - 1]
     const isDeployed =
       before && deploysAlike(before, scenario) && !measured.scenarios[before.id]?.endsDeployment
     return seconds + (isDeployed ? 0 : (measured.deploySeconds[setupOfId(scenario.id)] ?? 0))
   })
+}
+
+function measuredSeconds(
+  { id, heldSeconds = 0 }: Scenario,
+  measured: MeasuredTimes,
+): number | undefined {
+  const seconds = measured.scenarios[id]?.seconds
+  return seconds === undefined ? undefined : seconds + heldSeconds
 }

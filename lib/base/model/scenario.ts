@@ -116,6 +116,8 @@ export const scenarioInfoSchema = withTitle(
     line: z.int().exactOptional(),
     title: z.string(),
     options: scenarioOptionsSchema,
+    /** What `--hold` or the long outage adds to its time. `typicalSeconds` includes that. */
+    heldSeconds: z.number().exactOptional(),
     /** It came with zonefall, and is not the project's own. In zonefall's checkout, none has this. */
     isSample: z.literal(true).exactOptional(),
   }),

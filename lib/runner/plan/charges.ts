@@ -28,5 +28,9 @@ export function experimentMinutesOf(running: readonly ScenarioInfo[]): number {
     .filter(({ options: { faults = [] } }) =>
       faults.some((fault) => faultNamed(fault).calls.some(([api]) => api === 'fis')),
     )
-    .reduce((sum, { options: { typicalSeconds = 0 } }) => sum + Math.ceil(typicalSeconds / 60), 0)
+    .reduce(
+      (sum, { heldSeconds = 0, options: { typicalSeconds = heldSeconds } }) =>
+        sum + Math.ceil(typicalSeconds / 60),
+      0,
+    )
 }

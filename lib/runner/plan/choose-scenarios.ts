@@ -138,8 +138,10 @@ export function withHold(
     const isLong = !quick && info === usual.findLast(({ file }) => file === info.file)
     const seconds = Math.max(Math.ceil(holdMs / 1000), isLong ? LONG_OUTAGE_SECONDS : 0)
     if (!hasFaults(info) || seconds === 0) return info
-    const typicalSeconds = (info.options.typicalSeconds ?? 0) + seconds
-    return { ...info, options: { ...info.options, typicalSeconds } }
+    const held = { ...info, heldSeconds: seconds }
+    const { typicalSeconds: declared } = info.options
+    if (declared === undefined) return held
+    return { ...held, options: { ...info.options, typicalSeconds: declared + seconds } }
   })
 }
 
