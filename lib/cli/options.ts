@@ -60,7 +60,7 @@ export function holdTime(value: string): number {
   const ms = duration(value)
   if (ms <= LONGEST_HOLD_MS) return ms
   throw new InvalidArgumentError(
-    `It must be at most ${LONGEST_HOLD_MS / 60_000}m: for safety, a longer fault may end by itself.`,
+    `It must be at most ${LONGEST_HOLD_MS / 60_000}m, because faults have timers that end them if zonefall dies.`,
   )
 }
 

@@ -32,7 +32,7 @@ export interface CordonPlan extends FaultPlan {
  */
 export const cordonZone: Fault<Zone, CordonPlan> = {
   name: 'cordon-zone',
-  does: 'cordons the nodes of one zone at a time, sees a canary pod refused, and opens them again',
+  does: 'cordons the nodes of one zone at a time, sees that a canary pod is not scheduled, and uncordons them',
   hits: 'nodes',
   reach: 'zone',
   sparesOthers: true,

@@ -101,7 +101,7 @@ test('a run that broke got worse, and a comparison with it says so', () => {
   }
   expect(compareRuns(sampleSummary, broken).worse).toEqual([
     'PVC x is left.',
-    'The harness itself broke: vitest did not start.',
+    'zonefall itself failed: vitest did not start.',
   ])
   expect(compareRuns(broken, sampleSummary)).toMatchObject({
     compared: 0,

@@ -60,11 +60,13 @@ export function compareRuns(
     worse: [
       ...now.undoErrors,
       ...now.leaks,
-      ...now.harnessErrors.map((error) => `The harness itself broke: ${error}`),
+      ...now.harnessErrors.map((error) => `zonefall itself failed: ${error}`),
       ...results.worse,
     ],
     notes: [
-      ...before.harnessErrors.map((error) => `In ${before.runId}, the harness broke: ${error}`),
+      ...before.harnessErrors.map(
+        (error) => `In ${before.runId}, zonefall itself failed: ${error}`,
+      ),
       ...onlyIn(before, now),
       ...onlyIn(now, before),
       ...(isAlike

@@ -87,7 +87,7 @@ function overall(summary: RunSummary): string {
     2: 'unknown',
     3: 'refused',
     4: 'not undone',
-    5: 'harness broken',
+    5: 'zonefall failed',
     129: 'interrupted',
     130: 'interrupted',
     143: 'interrupted',
@@ -131,7 +131,7 @@ function problems(summary: RunSummary): Markup | undefined {
   const groups: readonly (readonly [string, readonly string[]])[] = [
     ['Not undone', summary.undoErrors],
     ['Not as before', summary.leaks],
-    ['The harness itself', summary.harnessErrors],
+    ['Errors of zonefall itself', summary.harnessErrors],
     [
       'Interrupted',
       summary.interruptedBy === undefined ? [] : [`The run was ended by ${summary.interruptedBy}.`],

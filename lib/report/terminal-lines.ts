@@ -286,7 +286,7 @@ export function summaryLines(summary: RunSummary, reportDir: string, style: Line
   }
   group('Not undone:', summary.undoErrors)
   group('Not as before:', summary.leaks)
-  group('The harness itself:', summary.harnessErrors)
+  group('Errors of zonefall itself:', summary.harnessErrors)
   const tries = triesText(summary)
   if (tries.length > 0) lines.push(paint('Tried more than once:', 'bold', style))
   for (const text of tries)

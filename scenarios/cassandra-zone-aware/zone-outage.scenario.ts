@@ -29,7 +29,7 @@ scenario(
   'quorum',
   {
     title:
-      'an outage of a zone with two pods costs no key its QUORUM and loses no acknowledged write',
+      'every key keeps its QUORUM in an outage of a zone with two pods, and no acknowledged write is lost',
     tags: ['cassandra', 'zone-aware', 'zone'],
     needs: { zones: 3, capabilities: ['exec', 'outage'] },
     faults: ['zone-outage'],

@@ -9,7 +9,7 @@ scenario(
   'primary',
   {
     title:
-      'a primary that is cut off stops before a standby takes over, and loses what it took alone',
+      'a primary that is cut off stops before a standby takes over, and loses the writes that no standby got',
     tags: ['postgresql', 'zone', 'partition'],
     needs: { zones: 3, capabilities: ['exec', 'nacl', 'cloudnative-pg'] },
     faults: ['zone-partition'],

@@ -42,6 +42,7 @@ test('--help names every command of the lab', () => {
 test.for<[string[], RegExp]>([
   [['rum'], /unknown command 'rum'[^]*run/],
   [['run', '--tear', 'smoke'], /unknown option '--tear'[^]*--tier/],
+  [['survey', './my-db'], /Name manifests with -f, as in -f \.\/my-db/],
   [['run', '--tier', 'smok'], /must be one of smoke, nightly, full\. Did you mean smoke\?/],
   [['run', '--target', 'eks'], /--context is required/],
   [['run', '--target', 'aks'], /must be one of lab, kubeconfig, eks\. Did you mean eks\?/],

@@ -40,7 +40,7 @@ test('a run names each part of its lab that dies, and stops without etcd', async
   expect(stdall).toMatch(/etcd\.log ends with:\n.* > \S/)
   expect(exitCode).toBe(5)
   expect(JSON.parse(await latest('report.json'))).toMatchObject({
-    verdictText: `The harness itself broke: ${what}`,
+    verdictText: `zonefall itself failed: ${what}`,
     results: [{ outcome: 'unknown', reason: `The run was stopped, because ${what}.` }],
   })
 }, 300_000)

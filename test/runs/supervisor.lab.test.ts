@@ -96,7 +96,7 @@ test('every kind of end has its outcome and its exit code', async () => {
     'this-one-breaks': 'unknown',
     'this-one-needs-nine-zones': 'skipped',
   })
-  expect(run.output()).toContain('The harness itself broke')
+  expect(run.output()).toContain('zonefall itself failed')
   await expectNothingLeft()
 })
 

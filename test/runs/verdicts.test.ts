@@ -127,7 +127,7 @@ describe('exit codes', () => {
       'Not everything is as it was before: PVC x is left (and 1 more)',
     )
     expect(decideExit({ ...calm, harnessErrors: ['It broke.'] }).verdictText).toBe(
-      'The harness itself broke: It broke',
+      'zonefall itself failed: It broke',
     )
   })
 })

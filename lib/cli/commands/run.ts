@@ -81,7 +81,7 @@ Examples:
   npx zonefall run --target kubeconfig --context staging
 
 Exit codes: 0 pass, 1 a scenario failed, 2 a verdict is unknown, 3 refused before anything was
-touched, 4 something could not be undone, 5 the harness itself broke, 129/130/143 interrupted by SIGHUP/SIGINT/SIGTERM.`,
+touched, 4 something could not be undone, 5 zonefall itself failed, 129/130/143 interrupted by SIGHUP/SIGINT/SIGTERM.`,
     )
     .action(lazily(async () => (await import('../run.ts')).run))
 }

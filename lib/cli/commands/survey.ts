@@ -1,5 +1,6 @@
 import { Command, Option } from 'commander'
 import { SEVERITIES } from '../../base/model/choices.ts'
+import { shellWord } from '../../base/std/shell-word.ts'
 import { namespaceName } from '../options.ts'
 import { lazily } from './lazily.ts'
 import { kubernetesOption } from './shared-options.ts'
@@ -11,6 +12,14 @@ export function surveyCommand(): Command {
       'tell which databases of a cluster or of manifests are at risk when a zone is lost; only reads, ' +
         'so it needs no consent and works on production, too',
     )
+    .allowExcessArguments()
+    .hook('preAction', (command) => {
+      const [word] = command.args
+      if (word === undefined) return
+      command.error(
+        `error: survey takes no argument. Name manifests with -f, as in -f ${shellWord(word)}`,
+      )
+    })
     .addOption(
       new Option(
         '-f, --file <path...>',

@@ -203,7 +203,7 @@ async function initProject(flags: InitFlags): Promise<void> {
     console.log('To run the three faults on the lab: npx zonefall run faults --target lab')
   }
   if (written.includes(WORKFLOW_FILE)) console.log(workflowAdvice(settings).join('\n'))
-  if (settings.context === undefined) {
+  if (settings.context === undefined && flags.workflow !== 'lab') {
     console.log(`To set up a cluster, see ${ownFile('docs/start/eks.md')}`)
   }
 }

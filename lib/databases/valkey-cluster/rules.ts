@@ -53,7 +53,13 @@ export const NO_FAILBACK: Rule = {
     const reason = `After the loss of a zone, the primaries of ${name} stay in the other zones, and the next loss can stop the cluster.`
     // Only a run shows whether the command goes to the right servers.
     return around.fromScripts(namespace, movesPrimaries)
-      ? [{ severity: 'low', reason: `${reason} A script may move them back.`, fix: 'A run tells.' }]
+      ? [
+          {
+            severity: 'low',
+            reason: `${reason} A script may move them back.`,
+            fix: 'Run the test of each zone, which shows whether the script works.',
+          },
+        ]
       : [{ severity: 'medium', reason, fix: FAILBACK_FIX }]
   },
 }

@@ -181,8 +181,9 @@ export function refuseUnfit(
 ): void {
   const { replicas } = workload
   if (replicas >= count) return
-  const asked = replicas === 1 ? 'one replica, as without spec.replicas,' : `${replicas} replicas,`
+  const asked =
+    replicas === 1 ? 'one replica, which is the default of spec.replicas,' : `${replicas} replicas,`
   throw new PreflightError(`${title} has ${asked} but ${why}.`, {
-    hint: `Give ${setNames(workload)} at least ${count} servers that replicate. More pods alone copy no data.`,
+    hint: `Give ${setNames(workload)} at least ${count} replicas, and set up replication between them.`,
   })
 }

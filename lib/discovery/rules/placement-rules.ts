@@ -28,7 +28,7 @@ export const PLACEMENT_RULES: readonly Rule[] = [
         zonesThatBreakQuorum(subject.topology).includes(zone)
       )
         return []
-      const reason = `All pods with the data of ${name} are in ${zonesText(subject.topology, [zone])}, so it stops with that zone.`
+      const reason = `All pods with the data of ${name} are in ${zonesText(subject.topology, [zone])}, so it is down if that zone is lost.`
       return [
         {
           reason,

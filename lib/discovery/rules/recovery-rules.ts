@@ -32,7 +32,7 @@ export const SINGLE_POD: Rule = {
     return [
       {
         severity: to ? 'medium' : 'high',
-        reason: `${name} has one pod, so it stops with ${zonesText(subject.topology, zones) || 'its zone'}.${next}`,
+        reason: `${name} has one pod, so it is down without ${zonesText(subject.topology, zones) || 'its zone'}.${next}`,
         fix:
           reading.fixes?.replicate ??
           `Set up replication with failover to other zones: more pods alone copy no data. ${ACCEPT_SINGLE_POD}`,

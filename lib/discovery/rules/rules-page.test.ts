@@ -7,7 +7,7 @@ import { allRules } from './rules.ts'
 const DECIDES: Readonly<Record<Decider, string>> = {
   majority: 'a majority of its voters',
   kubernetes: 'one server; Kubernetes decides who leads',
-  copies: 'two of the three copies of each key',
+  copies: 'two of the three replicas of each key',
   fixed: 'its primary',
   unknown: "can't tell",
 }

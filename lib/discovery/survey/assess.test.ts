@@ -248,7 +248,7 @@ test('a Deployment with a claim stops with its zone, and waits for it', () => {
     {
       kind: 'Deployment',
       name: 'db',
-      reason: expect.stringContaining('stops with a. It waits for that zone'),
+      reason: expect.stringContaining('is down without a. It waits for that zone'),
     },
   ])
 })

@@ -51,7 +51,7 @@ export interface Outlook {
 
 /** The consequence of `isOrdered`, as a sentence without its full stop. */
 export const IN_ORDER =
-  "While one pod waits, a deleted pod with a higher number isn't made again (podManagementPolicy: OrderedReady)"
+  "While one pod waits, a deleted pod with a higher ordinal isn't recreated (podManagementPolicy: OrderedReady)"
 
 export interface PodProblem {
   readonly pod: string

@@ -146,9 +146,7 @@ test('the report of a dead run has the answer that its scenario gave', async () 
   await recover()
   expect(JSON.parse(readFileSync(join(dir, 'report.json'), 'utf8'))).toMatchObject({
     exitCode: 5,
-    verdictText: expect.stringMatching(
-      /^Your MySQL does not survive .* The harness itself broke: /,
-    ),
+    verdictText: expect.stringMatching(/^Your MySQL does not survive .* zonefall itself failed: /),
   })
 })
 

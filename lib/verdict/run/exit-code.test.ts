@@ -35,7 +35,7 @@ test.for<[number, RegExp, Partial<Ending>]>([
   ],
   [2, /^Nothing was proven/, { results: [skipped] }],
   [5, /broke: No logs$/, { results: [failed], harnessErrors: ['No logs.'] }],
-  [5, /^The harness itself broke/, { results: [{ ...failed, foreign: true }] }],
+  [5, /^zonefall itself failed/, { results: [{ ...failed, foreign: true }] }],
   [130, /^Interrupted/, { harnessErrors: ['No logs.'], interruptedBy: 'SIGINT' }],
   [4, /A pod is left$/, { leaks: ['A pod is left.'], interruptedBy: 'SIGINT' }],
   [4, /No heal \(and 1 more\)$/, { leaks: ['A pod is left.'], undoErrors: ['No heal.'] }],

@@ -75,7 +75,7 @@ function decide(ending: Ending): Decision {
     const what = harnessErrors[0] ?? `${foreign[0]?.id}: ${foreign[0]?.reason}`
     return {
       exitCode: 5,
-      verdictText: `The harness itself broke: ${clause(what)}${andMore(harnessErrors.length + foreign.length)}`,
+      verdictText: `zonefall itself failed: ${clause(what)}${andMore(harnessErrors.length + foreign.length)}`,
     }
   }
   const { exitCode, verdictText: counted } = ofScenarios(countOutcomes(results))

@@ -190,7 +190,7 @@ test.for<[ScenarioResult, boolean | null, number, string]>([
   })
   expect(decideExit({ ...ending, harnessErrors: ['Logs could not be collected.'] })).toEqual({
     exitCode: 5,
-    verdictText: `${text}. The harness itself broke: Logs could not be collected`,
+    verdictText: `${text}. zonefall itself failed: Logs could not be collected`,
   })
 })
 

@@ -34,7 +34,7 @@ export const CQL_SCHEMA: SchemaFormat = {
     if (ofFiles.length > 0 || ofScripts.some(({ name }) => isOfUser(storedName(name))))
       return undefined
     const advice = ring.topology.isPlanned
-      ? 'Add your schema with -f FILE.cql, or list it in the setting manifests.'
+      ? 'Add your schema with -f FILE.cql. A run also reads it from the setting manifests.'
       : 'Check yours with DESCRIBE KEYSPACE.'
     return `No keyspace was seen, so a replication factor of 3 is assumed. ${advice}`
   },

@@ -147,7 +147,7 @@ const ON_REPLICAS = {
    */
   needsRepair: z.boolean().optional(),
   /**
-   * After a loss of copies: the time in which all copies must be there again. It counts from the
+   * After the loss of a replica: the time in which each row must be on all replicas again. It counts from the
    * beginning of the fault.
    */
   withinSeconds: amount,
