@@ -109,7 +109,7 @@ test('a run that broke got worse, and a comparison with it says so', () => {
       .filter(({ outcome }) => outcome === 'fail' || outcome === 'unknown')
       .map(({ id, outcome }) => `${id}: ${outcome}, in its first run`),
     notes: [
-      'In broken, the harness broke: vitest did not start.',
+      'In broken, zonefall itself failed: vitest did not start.',
       expect.stringMatching(/^Only in /),
     ],
   })

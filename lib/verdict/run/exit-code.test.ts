@@ -34,7 +34,7 @@ test.for<[number, RegExp, Partial<Ending>]>([
     { results: [unknown, { ...unknown, isStopped: true, reason: 'db is short.' }] },
   ],
   [2, /^Nothing was proven/, { results: [skipped] }],
-  [5, /broke: No logs$/, { results: [failed], harnessErrors: ['No logs.'] }],
+  [5, /failed: No logs$/, { results: [failed], harnessErrors: ['No logs.'] }],
   [5, /^zonefall itself failed/, { results: [{ ...failed, foreign: true }] }],
   [130, /^Interrupted/, { harnessErrors: ['No logs.'], interruptedBy: 'SIGINT' }],
   [4, /A pod is left$/, { leaks: ['A pod is left.'], interruptedBy: 'SIGINT' }],
