@@ -172,14 +172,17 @@ test('Patroni takes the fixes for its dynamic configuration, and passes them on'
   expect(await server.show('synchronous_commit')).toBe('on')
   // Patroni could not rewind without this.
   expect(await server.show('wal_log_hints')).toBe('on')
-  expect(await (await ask('/config')).json()).toMatchObject({
-    ttl: 30,
-    loop_wait: 10,
-    retry_timeout: 10,
-    synchronous_mode: true,
-    synchronous_mode_strict: true,
-    postgresql: { use_pg_rewind: true },
-  })
+  // Patroni learns of each edit through a watch, so the last one may still be on its way.
+  await expect
+    .poll(async () => (await ask('/config')).json(), PATIENT)
+    .toMatchObject({
+      ttl: 30,
+      loop_wait: 10,
+      retry_timeout: 10,
+      synchronous_mode: true,
+      synchronous_mode_strict: true,
+      postgresql: { use_pg_rewind: true },
+    })
 
   await image.run(...inPod, 'patronictl', 'pause')
   const { fix } = await vi.waitUntil(async () => (await manager()).noFailover, PATIENT)
