@@ -48,7 +48,8 @@ export function namedSteps(fault: CrashFaultName): string[] {
   const around = (OWN_UNDOS[fault] ?? []).flatMap((kind) =>
     MOMENTS.map((moment) => stepName(kind, moment)),
   )
-  return [OBSERVED, ...around]
+  // EC2 refuses the launch that proves a lack of capacity, so that is never taken back.
+  return [OBSERVED, ...around].filter((step) => step !== stepName('terminate-launched', 'reverted'))
 }
 
 const detachByForce: typeof detachVolume = {
