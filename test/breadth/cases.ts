@@ -35,7 +35,7 @@ const COPY_FAULTS = 'cp "$SUITE"/scenarios/valkey/* scenarios/valkey/'
 const FAULTS: readonly Case[] = [
   {
     name: 'every-fault',
-    minutes: 32,
+    minutes: 25,
     lines: [COPY_FAULTS, run(`valkey/every-fault --hold ${HOLD_SECONDS}s`)],
     shows: ['driver:valkey', ...FAULT_NAMES.map((name) => `fault:${name}`)],
   },
@@ -195,9 +195,16 @@ const TRIALS: readonly Case[] = [
     minutes: 17,
     lines: [run(`-f ${SAMPLES}/etcd --sick-zone --second-failure ${ONE_TRIAL}`)],
     shows: [
-      ...['packet-loss', 'link-cut', 'hung-volumes'].map((name) => `trial:sickZone/${name}`),
+      ...['packet-loss', 'link-cut'].map((name) => `trial:sickZone/${name}`),
       ...['restart', 'empty-disks'].map((name) => `trial:secondFailure/${name}`),
     ],
+  },
+  {
+    // The proof of a stall needs a shell, which etcd's image lacks.
+    name: 'hung-volumes',
+    minutes: 4,
+    lines: [run(`-f ${SAMPLES}/mongodb mongodb/each-zone/hung-volumes --sick-zone ${ONE_TRIAL}`)],
+    shows: ['trial:sickZone/hung-volumes'],
   },
 ]
 
