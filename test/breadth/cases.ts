@@ -169,12 +169,6 @@ const TRIALS: readonly Case[] = [
     shows: ['driver:valkey-cluster'],
   },
   {
-    name: 'mongodb',
-    minutes: 4,
-    lines: [run(`-f ${SAMPLES}/mongodb ${ONE_TRIAL}`)],
-    shows: ['driver:mongodb'],
-  },
-  {
     name: 'existing-and-copy',
     minutes: 7,
     lines: [
@@ -193,18 +187,12 @@ const TRIALS: readonly Case[] = [
   {
     name: 'sick-zone-and-second-failure',
     minutes: 17,
-    lines: [run(`-f ${SAMPLES}/etcd --sick-zone --second-failure ${ONE_TRIAL}`)],
+    lines: [run(`-f ${SAMPLES}/mongodb --sick-zone --second-failure ${ONE_TRIAL}`)],
     shows: [
-      ...['packet-loss', 'link-cut'].map((name) => `trial:sickZone/${name}`),
+      'driver:mongodb',
+      ...['packet-loss', 'link-cut', 'hung-volumes'].map((name) => `trial:sickZone/${name}`),
       ...['restart', 'empty-disks'].map((name) => `trial:secondFailure/${name}`),
     ],
-  },
-  {
-    // The proof of a stall needs a shell, which etcd's image lacks.
-    name: 'hung-volumes',
-    minutes: 4,
-    lines: [run(`-f ${SAMPLES}/mongodb mongodb/each-zone/hung-volumes --sick-zone ${ONE_TRIAL}`)],
-    shows: ['trial:sickZone/hung-volumes'],
   },
 ]
 
