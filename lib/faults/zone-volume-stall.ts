@@ -54,7 +54,7 @@ export const zoneVolumeStall: Fault<Zone, ZoneVolumesPlan, ExperimentEffect> = {
       const failure = await writeFailure(context.cluster, volume)
       if (failure === undefined) continue
       throw new UnmetNeedError(
-        `A stall of ${volume.volumeId} could not be proven: even before it, sh and dd in pod ${volume.pod} can't write to ${volume.path}: ${failure}`,
+        `A stall could not be proven, because pod ${volume.pod} lacks sh or dd, or can't write to ${volume.path}. ${failure}`,
         { kind: 'ineffective-fault' },
       )
     }
