@@ -9,7 +9,6 @@ import { GOOD_NIGHT, GOOD_OUTAGE, SizedCluster } from './sized-cluster.ts'
 const NIGHTS = [
   { night: 1, database: 'etcd', pool: 'db' },
   { night: 2, database: 'cassandra', pool: 'shared' },
-  { night: 3, database: 'etcd', pool: 'db' },
 ] as const
 const NAME = 'karpenter'
 const SHARED = { 'karpenter.sh/nodepool': 'shared' }

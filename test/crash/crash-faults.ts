@@ -43,13 +43,19 @@ export const OWN_UNDOS: Readonly<Partial<Record<CrashFaultName, readonly Undo['k
   [ISOLATED]: ['thaw-nodes'],
 }
 
+const LEFT_OUT: Readonly<Partial<Record<CrashFaultName, string>>> = {
+  // EC2 refuses the launch that proves a lack of capacity, so that is never taken back.
+  'capacity-outage': stepName('terminate-launched', 'reverted'),
+  // It would wait six minutes for a volume, and `every-kind` has this crash.
+  'terminate-instance': OBSERVED,
+}
+
 /** The steps at which a fault is crashed by default. */
 export function namedSteps(fault: CrashFaultName): string[] {
   const around = (OWN_UNDOS[fault] ?? []).flatMap((kind) =>
     MOMENTS.map((moment) => stepName(kind, moment)),
   )
-  // EC2 refuses the launch that proves a lack of capacity, so that is never taken back.
-  return [OBSERVED, ...around].filter((step) => step !== stepName('terminate-launched', 'reverted'))
+  return [OBSERVED, ...around].filter((step) => step !== LEFT_OUT[fault])
 }
 
 const detachByForce: typeof detachVolume = {

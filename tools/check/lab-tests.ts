@@ -109,7 +109,7 @@ export const SECONDS: Readonly<Record<string, number>> = {
   'test/neighbours/observer.long.lab.test.ts': 720,
   'lib/faults/new-node.long.lab.test.ts': 10,
   'test/autoscalers/cluster-autoscaler.long.lab.test.ts': 540,
-  'test/autoscalers/karpenter.long.lab.test.ts': 1620,
+  'test/autoscalers/karpenter.long.lab.test.ts': 1320,
   'test/autoscalers/room.long.lab.test.ts': 60,
   'test/nights/nights.long.lab.test.ts': 1200,
   'test/on-call/on-call.long.lab.test.ts': 1500,

@@ -16,8 +16,10 @@ const ONLY_ON_THE_LAB: readonly string[] = ['capacity', 'legacy', 'launch-legacy
 /** The time to boot the lab of `npm run night`, and for its `init`, `doctor` and audit. */
 const NIGHT_SETUP_MINUTES = 2
 
-/** The median time of a crash, rounded up. After a termination, a volume takes six minutes to move. */
-const CRASH_MINUTES = { usual: 0.5, termination: 7.5 }
+/** The median time of a crash, rounded up. */
+const CRASH_MINUTES = 0.5
+/** Two crashes of a termination come after its call. Each then waits until its volume can move. */
+const TERMINATION_MINUTES = 2 * 7
 
 /** All cases of the long suites. A case must keep its name, because that decides its weekday. */
 export function longSuites(tests: readonly LabTest[], scenarios: readonly ScenarioInfo[]): Part[] {
@@ -84,11 +86,11 @@ function verdicts(): Part[] {
 function crashes(): Part[] {
   const groups = Map.groupBy(SINGLE_FAULTS, (fault) => (fault in OWN_UNDOS ? fault : 'others'))
   return [...groups].map(([name, faults]) => {
-    const each = name === 'terminate-instance' ? CRASH_MINUTES.termination : CRASH_MINUTES.usual
+    const waits = name === 'terminate-instance' ? TERMINATION_MINUTES : 0
     const steps = faults.flatMap((fault) => namedSteps(fault))
     return {
       name: `crash:${name}`,
-      minutes: Math.ceil(steps.length * each) + 1,
+      minutes: Math.ceil(steps.length * CRASH_MINUTES) + waits + 1,
       command: npmScript('crash-test', ...faults.flatMap((fault) => ['--fault', fault])),
       counts: 'step',
     }
