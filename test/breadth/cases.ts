@@ -60,7 +60,7 @@ const FAULTS: readonly Case[] = [
 const EXAMPLES: readonly Case[] = [
   {
     name: 'first-scenarios',
-    minutes: 11,
+    minutes: 10,
     lines: [
       'npx zonefall list --suites',
       'npx zonefall completion bash | bash -n',
@@ -101,7 +101,7 @@ const EXAMPLES: readonly Case[] = [
   },
   {
     name: 'operator',
-    minutes: 5,
+    minutes: 7,
     lines: [run(`orders/each-zone ${ONE_TRIAL}`)],
     shows: examples('scenarios/orders', 'each-zone'),
   },
@@ -131,7 +131,7 @@ const EXAMPLES: readonly Case[] = [
   },
   {
     name: 'hanging-shop',
-    minutes: 6,
+    minutes: 7,
     folder: 'shop',
     lines: ['node build.ts', failingRun('hanging --quick')],
     exitCodes: [1],
@@ -150,7 +150,7 @@ const TRIALS: readonly Case[] = [
   },
   {
     name: 'ring-partition',
-    minutes: 7,
+    minutes: 8,
     lines: [run(`-f ${SAMPLES}/cassandra-zone-aware --partition ${ONE_TRIAL}`)],
     shows: ['trial:extraPartition/partition'],
   },

@@ -102,7 +102,7 @@ function longTests(tests: readonly LabTest[]): Part[] {
   const hub = { file: 'lib/cluster/kube/watch/hub.lab.test.ts', seconds: 180 }
   return [...tests.filter(({ tier }) => tier === 'long'), hub].map(({ file, seconds }) => ({
     name: `long:${file.replace(/(\.long)?\.lab\.test\.ts$/, '')}`,
-    minutes: Math.ceil(seconds / 60),
+    minutes: Math.ceil(seconds / 30) / 2,
     command: vitestOnLab('long', file),
     counts: 'vitest',
   }))
@@ -131,7 +131,7 @@ function otherScenarios(scenarios: readonly ScenarioInfo[]): Part[] {
   }))
 }
 
-/** The estimate of a run, and a minute for its undo and its reports. */
+/** The estimate of a run. It comes from a busy machine, which leaves room for the undo and the reports. */
 function minutesOf(scenarios: readonly ScenarioInfo[]): number {
-  return Math.ceil(estimateRunTime(scenarios).typicalSeconds / 60) + 1
+  return Math.ceil(estimateRunTime(scenarios).typicalSeconds / 60)
 }
