@@ -3,7 +3,7 @@ import { faultOf, OWN_UNDOS, SINGLE_FAULTS } from './crash-faults.ts'
 import { UNDO_EXAMPLES } from './undo-examples.ts'
 
 const callsOf = (faults: typeof SINGLE_FAULTS) =>
-  new Set(faults.flatMap((name) => faultOf(name).calls.map(([, call]) => call)))
+  faults.flatMap((name) => faultOf(name).calls.map(([, call]) => call))
 const models = SINGLE_FAULTS.filter((name) => name in OWN_UNDOS)
 
 test('some fault is crashed around each kind of undo that a fault has', () => {
@@ -15,6 +15,6 @@ test('some fault is crashed around each kind of undo that a fault has', () => {
 })
 
 test('only a reboot, which has no undo, makes a call that no fault is crashed around', () => {
-  const others = callsOf(SINGLE_FAULTS).difference(callsOf(models))
-  expect(others).toEqual(new Set(['RebootInstances']))
+  const others = callsOf(SINGLE_FAULTS).filter((call) => !callsOf(models).includes(call))
+  expect(others).toEqual(['RebootInstances'])
 })
