@@ -125,6 +125,16 @@ test.for<[string, Case, RegExp]>([
     /^pass/,
   ],
   [
+    'expected late harm of writes, beside reads that are down from the start',
+    {
+      ...late,
+      downUntilHeal: 'writes',
+      isDown: (age, { kind }) => kind !== 'insert' || age > 15,
+      judge: durable,
+    },
+    /^pass/,
+  ],
+  [
     'a replica that applies nothing',
     { lags: true, waitSeconds: 8, holdSeconds: 40 },
     /^fail The reads were served steadily until about 30 s/,
@@ -186,6 +196,11 @@ test.for<[string, Case, RegExp]>([
   ],
 ])('the verdict on %s', async ([, given, wanted]) => {
   expect((await playLoad(given)).told).toMatch(wanted)
+})
+
+test('late harm that is expected leaves no evidence of its own', async () => {
+  const { evidence } = await playLoad({ ...lateWrites, downUntilHeal: 'writes', judge: durable })
+  expect(evidence.map(({ check }) => check)).toEqual(['clients lose nothing'])
 })
 
 const down: Case = {
