@@ -15,14 +15,15 @@ spec:
             - -c
             - |
               . /scripts/layout.sh
+              # Each command is repeated, because one DNS pod may know a new name before the other does.
               for pod in "${pods[@]:1}"; do
                 until address=$(getent hosts "$pod.valkey-cluster"); do sleep 1; done
-                ask "${pods[0]}" CLUSTER MEET "${address%% *}" 6379
+                until ask "${pods[0]}" CLUSTER MEET "${address%% *}" 6379 | grep OK; do sleep 1; done
               done
               # A server refuses slots that another one has, so the Job may run again.
-              ask "${primaries[0]}" CLUSTER ADDSLOTSRANGE 0 5460
-              ask "${primaries[1]}" CLUSTER ADDSLOTSRANGE 5461 10922
-              ask "${primaries[2]}" CLUSTER ADDSLOTSRANGE 10923 16383
+              until ask "${primaries[0]}" CLUSTER ADDSLOTSRANGE 0 5460; do sleep 1; done
+              until ask "${primaries[1]}" CLUSTER ADDSLOTSRANGE 5461 10922; do sleep 1; done
+              until ask "${primaries[2]}" CLUSTER ADDSLOTSRANGE 10923 16383; do sleep 1; done
               for at in 1 2 3 5 6 7; do
                 until [ "$(role "${pods[at]}")" = slave ]; do
                   ask "${pods[at]}" CLUSTER REPLICATE "$(ask "${primaries[at % 3]}" CLUSTER MYID)" | grep OK || sleep 1
