@@ -77,6 +77,7 @@ class PlayedClients {
   }
 
   untilSteady({ zones = ZONES, timeoutSeconds = 160 }) {
+    if (!this.isRunning) throw new Error('Clients that have stopped are never served.')
     return untilSteady(this, { zones, of: undefined, limitMs: timeoutSeconds * 1000 })
   }
 

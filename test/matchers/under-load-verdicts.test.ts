@@ -198,8 +198,8 @@ test.for<[string, Case, RegExp]>([
   expect((await playLoad(given)).told).toMatch(wanted)
 })
 
-test('late harm that is expected leaves no evidence of its own', async () => {
-  const { evidence } = await playLoad({ ...lateWrites, downUntilHeal: 'writes', judge: durable })
+test('an outage from the start is no late harm, and leaves no evidence of its own', async () => {
+  const { evidence } = await playLoad({ ...late, isDown: () => true, judge: durable })
   expect(evidence.map(({ check }) => check)).toEqual(['clients lose nothing'])
 })
 

@@ -120,6 +120,40 @@ test.for(['kill-process', 'delete-pod'] as const)(
   },
 )
 
+test('holdSeconds also says how long the clients go on after a kill', async () => {
+  const { ranFor } = await playLoad({ fault: 'kill-process', holdSeconds: 20, judge: durable })
+  expect(ranFor).toBe(20)
+})
+
+test('a hold that is over before service is steady has not given up', async () => {
+  const { told, clients } = await playLoad({ holdSeconds: 0 })
+  expect([told, clients.notes?.gaveUp]).toEqual(['pass', undefined])
+})
+
+test('a body that heals and then ends the load gets no hold', async () => {
+  const { ranFor } = await playLoad({
+    judge: durable,
+    body: async (on, clients) => [
+      await (await on.inject('cordon-zone', 'a')).heal(),
+      await clients.stop(),
+    ],
+  })
+  expect(ranFor).toBeLessThan(20)
+})
+
+test('no heal waits for the service of clients that have stopped', async () => {
+  const { lasted, ranFor } = await playLoad({
+    isDown: () => true,
+    judge: durable,
+    body: async (on, clients) => [
+      await on.inject('cordon-zone', 'a'),
+      await on.inject('cordon-zone', 'b'),
+      await clients.stop(),
+    ],
+  })
+  expect(lasted).toEqual([ranFor + 2, ranFor])
+})
+
 test('the clients stop soon after a kill that the author has healed', async () => {
   const { ranFor, evidence } = await playLoad({
     body: async (on) => (await on.inject('kill-process', 'a')).heal(),
@@ -149,14 +183,15 @@ test.for<[string, Parameters<Stage['inject']>[2]]>([
 })
 
 test('a body that ends the load waits for the hold, and nothing waits afterwards', async () => {
-  const { lasted, ranFor } = await playLoad({
+  const { told, lasted, ranFor } = await playLoad({
+    judge: durable,
     body: async (on, clients) => [
       await on.inject('cordon-zone', 'a'),
       await on.inject('cordon-zone', 'b'),
       await clients.stop(),
     ],
   })
-  expect([ranFor, lasted]).toEqual([60, [62, 60]])
+  expect([told, ranFor, lasted]).toEqual(['pass', 60, [62, 60]])
 })
 
 test('nothing waits for clients that have all lost their nodes', async () => {

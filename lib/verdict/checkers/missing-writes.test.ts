@@ -112,3 +112,8 @@ test('a replica is up to date if it lacks only recent writes', () => {
   const reads = [read('a', 'r', ALL), read('a', 'r', ['before'], 100), read('a', 'r', ['before'])]
   expect(reads.map(isUpToDate(failover, 30 * S))).toEqual([true, true, false])
 })
+
+test('a replica is behind only by the receipts that it has missed', () => {
+  const reads = [[], ['before']].map((missed) => Object.assign(read('a', 'r', []), { missed }))
+  expect(reads.map(isUpToDate(failover, 30 * S))).toEqual([true, false])
+})

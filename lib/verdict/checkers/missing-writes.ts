@@ -120,8 +120,7 @@ export function isUpToDate(
   )
   return (read) => {
     const { key, found, missed, sentNs } = read
-    if (missed)
-      return missed.length === 0 || lacks(read, bySet.get(key) ?? [], maxLagNs).length === 0
+    if (missed) return lacks(read, bySet.get(key) ?? [], maxLagNs).length === 0
     const firstLacking = bySet.get(key)?.[found?.length ?? 0]
     return firstLacking === undefined || firstLacking.doneNs + maxLagNs > sentNs
   }

@@ -41,3 +41,21 @@ test('a replica is behind only by the receipts that it was asked for', () => {
   const history = [X, read(3, []), read(5, [], ['x']), read(9, ['x'])]
   expect(checkStaleness(history, { clockUncertaintyNs: 0 }).summary).toMatch(/^1 of 3 reads/)
 })
+
+test('a replica that lags loses no receipt', () => {
+  const history = [X, { ...read(5, ['x']), latest: true as const }, read(9, [], ['x'])]
+  expect(checkDurability(history, { clockUncertaintyNs: 0, readsMayLag: true }).verdict).toBe(
+    'true',
+  )
+})
+
+test('a read still misses its other receipts if one is given again', () => {
+  const last = read(9, ['x', 'y'], ['z'])
+  const corrected = withoutReusedReceipts([X, write(5, 'y', '{"id":7}'), last])(last)
+  expect(corrected).toMatchObject({ found: found('y'), missed: ['z', 'x'] })
+})
+
+test('without a reused receipt, the ids of a read are not searched', () => {
+  const unread = Object.defineProperty(read(9, []), 'found', { get: () => expect.unreachable() })
+  expect(Object.is(withoutReusedReceipts([X])(unread), unread)).toBe(true)
+})

@@ -21,6 +21,12 @@ test.for<[string, Given, boolean | null, string[]]>([
     ['lost-writes'],
   ],
   ['a zone that is cut off goes on writing', {}, null, ['unread-writes']],
+  [
+    'all that such a zone wrote is known to be lost',
+    { shows: ({ zone, at }) => zone !== 'a' || at < 8 || at >= 100 },
+    false,
+    ['lost-writes'],
+  ],
   ['the last reads lack one', { knows: ({ at }) => at !== 150 }, null, ['unread-writes']],
   [
     'a replica stands still',

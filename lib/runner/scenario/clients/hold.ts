@@ -140,7 +140,7 @@ function limitsOf({ context }: CheckedClients): Limit[] {
 }
 
 function lastBeganMs({ context }: CheckedClients): number {
-  return Math.max(...context.faultState.caused.map(({ seen, beganAtMs }) => (seen ? beganAtMs : 0)))
+  return Math.max(...context.faultState.caused.map(({ beganAtMs }) => beganAtMs))
 }
 
 /** When the latest fault was known to act, on the run's clock. */
