@@ -117,3 +117,7 @@ test('a replica is behind only by the receipts that it has missed', () => {
   const reads = [[], ['before']].map((missed) => Object.assign(read('a', 'r', []), { missed }))
   expect(reads.map(isUpToDate(failover, 30 * S))).toEqual([true, false])
 })
+
+test('without receipts, only the number of ids tells how far a replica is', () => {
+  expect(isUpToDate(failover, 30 * S)(read('a', 'r', ['after'], 100))).toBe(true)
+})

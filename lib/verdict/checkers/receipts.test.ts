@@ -9,6 +9,7 @@ const write = (at: number, value: string, receipt: string, key = 'k'): Operation
   record({ kind: 'insert', sentNs: at, doneNs: at + 1, key, value, receipt })
 const read = (at: number, shown: string[], missed: string[] = [], key = 'k'): OperationRecord =>
   record({ kind: 'read-set', sentNs: at, doneNs: at + 1, key, found: found(...shown), missed })
+const latest = (one: OperationRecord): OperationRecord => ({ ...one, latest: true })
 const X = write(0, 'x', '{"id":7}')
 
 test.for<[string, OperationRecord[], string, RegExp]>([
@@ -43,7 +44,7 @@ test('a replica is behind only by the receipts that it was asked for', () => {
 })
 
 test('a replica that lags loses no receipt', () => {
-  const history = [X, { ...read(5, ['x']), latest: true as const }, read(9, [], ['x'])]
+  const history = [X, latest(read(3, [])), read(5, [], ['x']), latest(read(9, ['x']))]
   expect(checkDurability(history, { clockUncertaintyNs: 0, readsMayLag: true }).verdict).toBe(
     'true',
   )

@@ -22,10 +22,10 @@ test.for<[string, Given, boolean | null, string[]]>([
   ],
   ['a zone that is cut off goes on writing', {}, null, ['unread-writes']],
   [
-    'all that such a zone wrote is known to be lost',
-    { shows: ({ zone, at }) => zone !== 'a' || at < 8 || at >= 100 },
-    false,
-    ['lost-writes'],
+    'all that such a zone wrote is known to be lost, within the goal',
+    { shows: ({ zone, at }) => zone !== 'a' || at < 8 || at >= 100, plan: { rpoMs: 100_000 } },
+    true,
+    [],
   ],
   ['the last reads lack one', { knows: ({ at }) => at !== 150 }, null, ['unread-writes']],
   [
