@@ -53,10 +53,12 @@ test('a loss fails without a matcher', LIMIT, async () => {
   })
 })
 
-test("a load fails that loses an earlier load's write", LIMIT, async () => {
-  const { forgotten } = await runProject(['etcd/earlier-loads'])
-  expect(forgotten?.reason).toMatch(/^1 of [\d,]+ acknowledged writes of earlier loads was lost/)
-  const checks = forgotten?.evidence.filter(({ check }) => check === 'clients lose nothing')
+test("a load fails that loses an earlier load's insert and transfer", LIMIT, async () => {
+  const { forgotten } = await runProject(['mysql/earlier-loads'])
+  expect(forgotten?.reason).toMatch(/^2 of [\d,]+ acknowledged writes of earlier loads were lost/)
+  const checks = forgotten?.evidence.filter(({ check }) =>
+    /lose nothing|keep their money/.test(check),
+  )
   expect(checks?.map(({ verdict }) => verdict)).toEqual(['true', 'true', 'false'])
   expect(checks?.[1]?.summary).toContain('writes of earlier loads are still there')
 })

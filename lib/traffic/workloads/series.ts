@@ -26,6 +26,12 @@ export interface LastReadOptions extends LoadOptions {
   readonly readsPerSecond?: number
 }
 
+/** A read of all ids in a set, or in a bank's ledger. */
+export interface SetRead {
+  readonly kind: 'read-set' | 'read-ledger'
+  readonly key: string
+}
+
 /** The pause before the last reads. Nobody looks for a write that is acknowledged after them. */
 const SETTLE_MS = 5_000
 
@@ -73,16 +79,15 @@ export function finalReads<Options extends SeriesOptions>(
   }))
 }
 
-/** One read of each of these sets, which may be those of another load. The clients take turns. */
+/** Each of these reads once. The sets may be those of another load. The clients take turns. */
 export function readsOfSets(
-  keys: readonly string[],
+  reads: readonly SetRead[],
   options: Omit<LastReadOptions, 'untilMs'>,
 ): Schedule[] {
   const { clients } = options
   return clients.map((client, turn) => {
-    const own = keys.filter((_, at) => at % clients.length === turn)
-    const reads = own.map((key) => ({ kind: 'read-set' as const, key }))
-    return { workload: 'set', ...client, operations: lastReadsOf(client, reads, options) }
+    const own = reads.filter((_, at) => at % clients.length === turn)
+    return { workload: 'set', ...client, operations: lastReadsOf(client, own, options) }
   })
 }
 

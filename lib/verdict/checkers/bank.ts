@@ -63,7 +63,7 @@ export function checkBank(
       anomalies[kind].push(`${told(snapshot, faultNs)} ${what}`)
     }
   }
-  const ledger = checkDurability(records.flatMap(asInsertOrRead), {
+  const ledger = checkDurability(records.map(ledgerAsSet), {
     clockUncertaintyNs,
     minAcknowledged,
     readsMayLag,
@@ -130,10 +130,10 @@ function anomaliesOf(
   return anomalies
 }
 
-/** A ledger is a set of transfers. */
-function asInsertOrRead(record: OperationRecord): OperationRecord[] {
-  if (record.kind === 'transfer') return [{ ...record, kind: 'insert' }]
-  return record.kind === 'read-ledger' ? [{ ...record, kind: 'read-set' }] : []
+/** A ledger is a set of transfers. Each of them keeps its field `transfer`. */
+export function ledgerAsSet(record: OperationRecord): OperationRecord {
+  if (record.kind === 'transfer') return { ...record, kind: 'insert' }
+  return record.kind === 'read-ledger' ? { ...record, kind: 'read-set' } : record
 }
 
 function told(

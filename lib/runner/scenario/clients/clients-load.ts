@@ -10,6 +10,7 @@ import {
   type LastReadOptions,
   readsOfSets,
   type SeriesOptions,
+  type SetRead,
 } from '../../../traffic/workloads/series.ts'
 import { DEFAULT_READ_SHARE, finalSetReads, setSchedules } from '../../../traffic/workloads/set.ts'
 import { finalSweepReads, sweepSchedules } from '../../../traffic/workloads/sweep.ts'
@@ -25,8 +26,8 @@ export interface ClientsLoad {
   readonly slowdown: number
   /** Each call continues the schedules of the call before. */
   readonly lastReads: (nowMs: number) => readonly Schedule[]
-  /** Continues them with one read of each of these sets. With each call, another zone reads first. */
-  readonly readsOf: (keys: readonly string[], nowMs: number) => readonly Schedule[]
+  /** Continues them with each of these reads once. With each call, another zone reads first. */
+  readonly readsOf: (reads: readonly SetRead[], nowMs: number) => readonly Schedule[]
 }
 
 const DEFAULT_RATE_PER_SECOND = 20
@@ -81,11 +82,11 @@ export function loadOf(
       latest = finalReads({ ...shared, ...next(nowMs), untilMs })
       return latest
     },
-    readsOf: (keys, nowMs) => {
+    readsOf: (reads, nowMs) => {
       const first = turns % zones.length
       const clients = [...shared.clients.slice(first), ...shared.clients.slice(0, first)]
       turns += 1
-      latest = readsOfSets(keys, { ...shared, ...next(nowMs), clients })
+      latest = readsOfSets(reads, { ...shared, ...next(nowMs), clients })
       return latest
     },
   }

@@ -1,5 +1,7 @@
 import type { AgentFleet, ZoneHistory } from '../../../traffic/agent/remote/fleet.ts'
 import type { RemoteAgent } from '../../../traffic/agent/remote/remote-agent.ts'
+import type { SetRead } from '../../../traffic/workloads/series.ts'
+import { ledgerAsSet } from '../../../verdict/checkers/bank.ts'
 import type { Phase } from '../../../verdict/checkers/phases.ts'
 import { TrialHistory } from '../../../verdict/trial/trial-history.ts'
 import { APPLICATION } from '../../../base/model/application.ts'
@@ -223,9 +225,9 @@ export class Clients {
     const zones = this.histories.map(({ zone }) => zone)
     const stoppedNs = (this.#lastReadsAtMs - this.startedAtMs) * 1e6
     this.earlierWrites = await this.#kept.afterLoad(
-      new TrialHistory(this.records, this.readsMayLag, false),
+      new TrialHistory(this.records.map(ledgerAsSet), this.readsMayLag, false),
       { zones, stoppedNs },
-      (keys, receipts) => this.readOtherSets(keys, receipts),
+      (reads, receipts) => this.readOtherSets(reads, receipts),
     )
   }
 
@@ -239,15 +241,16 @@ export class Clients {
    * reads, because they lack the inserts.
    */
   async readOtherSets(
-    keys: readonly string[],
+    reads: readonly SetRead[],
     receipts: readonly GivenReceipt[],
   ): Promise<readonly OperationRecord[]> {
+    const keys = reads.map(({ key }) => key)
     for (const key of keys) this.#otherSets.add(key)
     for (const receipt of receipts) this.#receipts?.push(receipt)
     await this.#fleet.passReceipts()
     const fromNs = this.nowNs()
     await this.#step('read the sets of earlier clients', () =>
-      this.#send(this.#load.readsOf(keys, fromNs / 1e6)),
+      this.#send(this.#load.readsOf(reads, fromNs / 1e6)),
     )
     const records = this.#fleet.histories().flatMap((history) => history.records)
     return records.filter(({ dueNs, key }) => dueNs >= fromNs && keys.includes(key))

@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest'
 import type { OperationRecord } from '../../../base/model/operation.ts'
 import type { EarlierWrites } from '../../../verdict/trial/record.ts'
+import { ledgerAsSet } from '../../../verdict/checkers/bank.ts'
 import { KeptWrites } from './earlier-writes.ts'
 import { TrialHistory } from '../../../verdict/trial/trial-history.ts'
 
@@ -42,10 +43,10 @@ function deployment(): (
 ) => Promise<EarlierWrites | undefined> {
   const kept = new KeptWrites()
   return (history, ...answers) =>
-    kept.afterLoad(history, END, async (keys) => {
+    kept.afterLoad(history, END, async (reads) => {
       const answer = answers.shift()
       if (answer instanceof Error) throw answer
-      return keys.map((key) => read(key, answer))
+      return reads.map(({ key }) => read(key, answer))
     })
 }
 
@@ -56,6 +57,19 @@ test('a write that outlasted its own trial fails the trial that loses it, and on
   expect(await end(trial('first', ['x', 'y']))).toBeUndefined()
   expect(await end(trial('second', ['x']), ['x'])).toEqual({ count: 2, lost: 1, unread: 0 })
   expect(await end(trial('third', ALL), ['x'])).toEqual({ count: 2, lost: 0, unread: 0 })
+})
+
+test('the transfers of an earlier load are looked for in their ledger', async () => {
+  const transfer = { from: 'a', to: 'b', amount: 1 }
+  const bank = trial('bank', ALL).records.map((one): OperationRecord =>
+    Object.assign(one, one.found ? { kind: 'read-ledger' } : { kind: 'transfer', transfer }),
+  )
+  const kept = new KeptWrites()
+  await kept.afterLoad(new TrialHistory(bank.map(ledgerAsSet), false, false), END, async () => [])
+  const earlier = await kept.afterLoad(trial('set', ALL), END, async (reads) =>
+    reads.map(({ kind, key }) => read(key, kind === 'read-ledger' ? ['x', 'z'] : [])),
+  )
+  expect(earlier).toEqual({ count: 3, lost: 1, unread: 0 })
 })
 
 test('a set that cannot be read is tried again, and is never taken as lost or as kept', async () => {

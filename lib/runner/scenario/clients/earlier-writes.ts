@@ -3,13 +3,14 @@ import {
   type OperationRecord,
   receiptsIn,
 } from '../../../base/model/operation.ts'
+import type { SetRead } from '../../../traffic/workloads/series.ts'
 import type { EarlierWrites } from '../../../verdict/trial/record.ts'
 import type { TrialHistory } from '../../../verdict/trial/trial-history.ts'
 import { missedBy, unsoughtBy } from '../../../verdict/checkers/receipts.ts'
 
 /** Reads each of these sets once. */
 type ReadSets = (
-  keys: readonly string[],
+  reads: readonly SetRead[],
   receipts: readonly GivenReceipt[],
 ) => Promise<readonly OperationRecord[]>
 type Write = Pick<OperationRecord, 'key' | 'value' | 'receipt'>
@@ -23,10 +24,13 @@ const MAX_ROUNDS = 3
  */
 export class KeptWrites {
   readonly #idsBySet = new Map<string, readonly Write[]>()
+  /** The sets that are ledgers of banks. */
+  readonly #ledgers = new Set<string>()
 
   /**
    * Looks for the writes of the earlier loads, and then adds those of this one.
    *
+   * @param history with its ledgers as sets
    * @param zones those of all clients
    * @param stoppedNs the end of this load; Infinity if it broke off before its last reads
    * @returns undefined if there are none, or if this load's own last reads are in doubt
@@ -46,6 +50,7 @@ export class KeptWrites {
         receipt === undefined ? { key, value } : { key, value, receipt },
       )
       this.#idsBySet.set(key, ids)
+      if (writes.some(({ transfer }) => transfer)) this.#ledgers.add(key)
     }
     return earlier
   }
@@ -56,10 +61,12 @@ export class KeptWrites {
     const unread = new Map(this.#idsBySet)
     const count = countOf(unread)
     for (let round = 0; round < MAX_ROUNDS && unread.size > 0; round += 1) {
+      const due = [...unread.keys()].map((key): SetRead => ({
+        kind: this.#ledgers.has(key) ? 'read-ledger' : 'read-set',
+        key,
+      }))
       // An error must not hide what the load has found. Its step in the timeline records it.
-      const reads = await read([...unread.keys()], receiptsIn([...unread.values()].flat())).catch(
-        () => [],
-      )
+      const reads = await read(due, receiptsIn([...unread.values()].flat())).catch(() => [])
       for (const answer of reads) {
         const { key, outcome } = answer
         const ids = unread.get(key)

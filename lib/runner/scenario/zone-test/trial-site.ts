@@ -89,7 +89,7 @@ export const liveSite = {
         kept.afterLoad(
           history(),
           { zones: [plan.zone, ...plan.others], stoppedNs },
-          (keys, receipts) => clients.readOtherSets(keys, receipts),
+          (reads, receipts) => clients.readOtherSets(reads, receipts),
         ),
       clientsAtEnd: () => clients.atEnd,
     }
