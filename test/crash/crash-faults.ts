@@ -43,11 +43,12 @@ export const OWN_UNDOS: Readonly<Partial<Record<CrashFaultName, readonly Undo['k
   [ISOLATED]: ['thaw-nodes'],
 }
 
-const LEFT_OUT: Readonly<Partial<Record<CrashFaultName, string>>> = {
+const LEFT_OUT: Readonly<Partial<Record<CrashFaultName, readonly string[]>>> = {
   // EC2 refuses the launch that proves a lack of capacity, so that is never taken back.
-  'capacity-outage': stepName('terminate-launched', 'reverted'),
-  // It would wait six minutes for a volume, and `every-kind` has this crash.
-  'terminate-instance': OBSERVED,
+  'capacity-outage': [stepName('terminate-launched', 'reverted')],
+  // Each would wait six minutes for a volume. The undo only reads, and in `every-kind` it meets an
+  // instance that is gone, as it does after these crashes.
+  'terminate-instance': [OBSERVED, stepName('await-replacement', 'reverted')],
 }
 
 /** The steps at which a fault is crashed by default. */
@@ -55,7 +56,7 @@ export function namedSteps(fault: CrashFaultName): string[] {
   const around = (OWN_UNDOS[fault] ?? []).flatMap((kind) =>
     MOMENTS.map((moment) => stepName(kind, moment)),
   )
-  return [OBSERVED, ...around].filter((step) => step !== LEFT_OUT[fault])
+  return [OBSERVED, ...around].filter((step) => !LEFT_OUT[fault]?.includes(step))
 }
 
 const detachByForce: typeof detachVolume = {

@@ -18,8 +18,8 @@ const NIGHT_SETUP_MINUTES = 2
 
 /** The median time of a crash, rounded up. */
 const CRASH_MINUTES = 0.5
-/** Two crashes of a termination come after its call. Each then waits until its volume can move. */
-const TERMINATION_MINUTES = 2 * 7
+/** One crash of a termination comes after its call, and then waits until its volume can move. */
+const TERMINATION_MINUTES = 7
 
 /** All cases of the long suites. A case must keep its name, because that decides its weekday. */
 export function longSuites(tests: readonly LabTest[], scenarios: readonly ScenarioInfo[]): Part[] {
