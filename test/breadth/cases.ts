@@ -35,7 +35,7 @@ const COPY_FAULTS = 'cp "$SUITE"/scenarios/valkey/* scenarios/valkey/'
 const FAULTS: readonly Case[] = [
   {
     name: 'every-fault',
-    minutes: 25,
+    minutes: 24,
     lines: [COPY_FAULTS, run(`valkey/every-fault --hold ${HOLD_SECONDS}s`)],
     shows: ['driver:valkey', ...FAULT_NAMES.map((name) => `fault:${name}`)],
   },
@@ -60,7 +60,7 @@ const FAULTS: readonly Case[] = [
 const EXAMPLES: readonly Case[] = [
   {
     name: 'first-scenarios',
-    minutes: 10,
+    minutes: 9,
     lines: [
       'npx zonefall list --suites',
       'npx zonefall completion bash | bash -n',
@@ -89,7 +89,7 @@ const EXAMPLES: readonly Case[] = [
   },
   {
     name: 'etcd-scenarios',
-    minutes: 8,
+    minutes: 5,
     lines: [run(`etcd/delay etcd/drain etcd/rollout --hold ${HOLD_SECONDS}s`)],
     shows: ['driver:etcd', ...examples('scenarios/etcd', 'delay', 'drain', 'rollout')],
   },
@@ -101,7 +101,7 @@ const EXAMPLES: readonly Case[] = [
   },
   {
     name: 'operator',
-    minutes: 7,
+    minutes: 8,
     lines: [run(`orders/each-zone ${ONE_TRIAL}`)],
     shows: examples('scenarios/orders', 'each-zone'),
   },
@@ -131,7 +131,7 @@ const EXAMPLES: readonly Case[] = [
   },
   {
     name: 'hanging-shop',
-    minutes: 7,
+    minutes: 8,
     folder: 'shop',
     lines: ['node build.ts', failingRun('hanging --quick')],
     exitCodes: [1],
@@ -150,7 +150,7 @@ const TRIALS: readonly Case[] = [
   },
   {
     name: 'ring-partition',
-    minutes: 8,
+    minutes: 9,
     lines: [run(`-f ${SAMPLES}/cassandra-zone-aware --partition ${ONE_TRIAL}`)],
     shows: ['trial:extraPartition/partition'],
   },
@@ -186,7 +186,7 @@ const TRIALS: readonly Case[] = [
   },
   {
     name: 'sick-zone-and-second-failure',
-    minutes: 17,
+    minutes: 18,
     lines: [run(`-f ${SAMPLES}/mongodb --sick-zone --second-failure ${ONE_TRIAL}`)],
     shows: [
       'driver:mongodb',
