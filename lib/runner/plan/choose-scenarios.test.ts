@@ -27,6 +27,19 @@ describe('manifests alone choose the test of the loss of a zone', () => {
   })
 })
 
+test.for([
+  [{ tier: 'nightly' }, 1],
+  [{ tags: ['seed'] }, 1],
+  [{ samples: true }, 1],
+  [{ filters: ['mysql/clients'] }, 0],
+  [{ tier: 'nightly', hasManifestsFlag: false }, 0],
+  [{}, 0],
+] as const)('-f with %j has %d notes that it leaves out the test of each zone', ([more, count]) => {
+  const params = { filters: [], manifests: { mysql: '/db' }, hasManifestsFlag: true, ...more }
+  const { notes } = chooseScenarios(known, params)
+  expect(notes.filter((note) => note.includes('the test of each zone'))).toHaveLength(count)
+})
+
 test('with manifests, a filter, tier or tags choose as usual', () => {
   const manifests = { mysql: '/db' }
   const smoke = idsOf({})

@@ -257,7 +257,11 @@ function chooseWithoutTitle(all: readonly ScenarioInfo[], params: Params): Choic
   if (given.length > 0 && filters.length + tags.length === 0 && (tier ?? samples) === undefined) {
     return chooseZoneLoss(all, given, params)
   }
-  return withAnswers(all, readFilters(all, params), params)
+  const choice = withAnswers(all, readFilters(all, params), params)
+  if (!params.hasManifestsFlag || filters.length > 0 || choice.asksZoneLoss) return choice
+  const note =
+    'This run leaves out the test of each zone. To run it, pass -f without --tier, --tags or --samples.'
+  return { ...choice, notes: [...choice.notes, note] }
 }
 
 /** A running database without a folder of scenarios is in no id, but its name is a filter too. */
