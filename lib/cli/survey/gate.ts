@@ -54,7 +54,7 @@ export function checkGate(
   }
   if (broken.length > 0) {
     throw new PreflightError(`The gate can't pass, because it could not read ${names(broken)}.`, {
-      hint: 'Mend what is listed under "Left out", or leave it out with --exclude PATH.',
+      hint: 'Fix what is listed under "Left out", or leave it out with --exclude PATH.',
     })
   }
   if (unread.length > 0) {

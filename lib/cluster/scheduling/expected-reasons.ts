@@ -246,7 +246,7 @@ export const IN_WORDS: Partial<Record<Reason, string>> = {
   unschedulable: 'a cordon',
   'untolerated-taint': 'a taint',
   'node-affinity': 'its node selector or affinity',
-  'host-ports': 'a port of the node that is taken',
-  'pod-topology-spread': 'how its pods are to be spread',
-  'pod-affinity': 'rules on which pods may be near each other',
+  'host-ports': 'a host port in use',
+  'pod-topology-spread': 'its topology spread constraints',
+  'pod-affinity': 'pod affinity or anti-affinity',
 }

@@ -85,7 +85,7 @@ describe('whyNoRoom', () => {
     expect(whyNoRoom(ring({}, 4, { affinity: apart }), nodes, [])).toEqual([
       {
         pod: 'ring-3',
-        text: 'ring-3 has no node. What keeps it off them: rules on which pods may be near each other (3), a cordon (1).',
+        text: 'ring-3 has no node. The nodes are ruled out by pod affinity or anti-affinity (3), a cordon (1).',
         zones: [],
         lacksOnlyRoom: false,
         isForGood: false,

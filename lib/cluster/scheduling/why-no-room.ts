@@ -106,7 +106,7 @@ export function whyNotNow(
     counts.set(first, (counts.get(first) ?? 0) + 1)
   }
   const why = [...counts].map(([reason, count]) => `${IN_WORDS[reason] ?? reason} (${count})`)
-  return `${pod.metadata?.name ?? ''} has no node. What keeps it off them: ${why.join(', ')}.`
+  return `${pod.metadata?.name ?? ''} has no node. The nodes are ruled out by ${why.join(', ')}.`
 }
 
 /**

@@ -80,7 +80,7 @@ export function assessSubjects(
     const doubt =
       ofObjects ??
       (open
-        ? `${open.reason} To settle it, check that, and say so in the annotation ${ACCEPT}${open.id}.`
+        ? `${open.reason} If that is harmless here, give the reason in the annotation ${ACCEPT}${open.id}.`
         : null)
     const system = subject.mode.title ?? subject.system?.title ?? outlined?.title ?? null
     return {

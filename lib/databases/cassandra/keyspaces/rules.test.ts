@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest'
+import { assess } from '../../../discovery/survey/testing/objects.ts'
 import { answersFor, job, manifest } from '../../../discovery/survey/testing/manifests.ts'
 
 test.for([
@@ -61,4 +62,15 @@ test.for([
   const cql = `CREATE KEYSPACE shop WITH replication = {'class': 'NetworkTopologyStrategy', ${copies}};`
   const objects = [manifest('db', 'cassandra', 3, { env }), job(`cqlsh -e "${cql}"`)]
   expect(answersFor(objects)).toEqual([answer])
+})
+
+test.for([
+  ['East', true],
+  ['west', false],
+] as const)('the datacenter %s is taken for a misspelling of east: %s', ([name, isAlike]) => {
+  const env = { CASSANDRA_ENDPOINT_SNITCH: 'GossipingPropertyFileSnitch', CASSANDRA_DC: 'east' }
+  const cql = `CREATE KEYSPACE shop WITH replication = {'class': 'NetworkTopologyStrategy', '${name}': 3};`
+  const [ring] = assess(manifest('db', 'cassandra', 3, { env }), job(`cqlsh -e "${cql}"`))
+  const { reason } = ring!.risks.find(({ id }) => id === 'keyspace-replication')!
+  expect(reason.includes('the nodes are in east')).toBe(isAlike)
 })

@@ -70,11 +70,11 @@ function findWeakness(keyspace: Keyspace, subject: Subject, script: string): Fin
   const result =
     keyspace.copies === 0
       ? 'It can store no rows.'
-      : 'Without a zone, some of its rows have no QUORUM.'
+      : 'If one zone is lost, some of its rows have no QUORUM.'
   return [
     {
       reason: `${script} gives keyspace ${keyspace.name} ${weakness}. ${result}`,
-      fix: `Change the script. If the keyspace exists, run this, and at once "nodetool repair --full" on each node. ${alterFix(keyspace.name, subject)}`,
+      fix: `Change the script. If the keyspace exists, alter it, and then run "nodetool repair --full" on each node without delay. ${alterFix(keyspace.name, subject)}`,
       zones: zonesOf(subject.servers),
       effect: 'outage',
     },
@@ -106,10 +106,15 @@ function findUnknownDatacenter(
     (key) => key !== 'replication_factor' && !mayHaveDatacenter(key, subject),
   )
   if (isSimple || unknown === undefined) return []
+  const alike = [...(datacenterSizes(subject)?.keys() ?? [])].find(
+    (own) => own.toLowerCase() === unknown.toLowerCase(),
+  )
+  const hint =
+    alike === undefined ? '' : ` Names are case-sensitive, and the nodes are in ${alike}.`
   return [
     {
       severity: 'low',
-      reason: `${script} gives keyspace ${name} replicas in datacenter ${unknown}, but no node of ${subject.name} is in it.`,
+      reason: `${script} gives keyspace ${name} replicas in datacenter ${unknown}, but no node of ${subject.name} is in it.${hint}`,
       fix: `Unless that datacenter runs elsewhere, change the script. ${alterFix(name, subject)}`,
     },
   ]
@@ -188,7 +193,7 @@ export const LOGIN_COPIES: Rule = {
         : {
             severity: isRedeployed ? 'medium' : 'low',
             reason: `${name} asks for credentials, and nothing was seen that gives keyspace system_auth more than one replica. ${result}`,
-            fix: `Run this, and at once "nodetool repair --full system_auth" on each node. Make it the last statement of your setup scripts too, because logins may then need two nodes. ${alterFix('system_auth', subject)}`,
+            fix: `Alter the keyspace, and then run "nodetool repair --full system_auth" on each node without delay. Make that the last statement of your setup scripts too, because logins may then need two nodes. ${alterFix('system_auth', subject)}`,
           },
     ]
   },
@@ -208,7 +213,7 @@ function alterFix(keyspace: string, subject: Subject): string {
   const copies = [...sizes].map(
     ([name, size]) => [name, Math.min(size, REPLICATION_FACTOR)] as const,
   )
-  return `First check that it names each datacenter that "nodetool status" lists:\n${alter} ${replicationCql(new Map(copies))};`
+  return `The statement must name each datacenter that "nodetool status" lists:\n${alter} ${replicationCql(new Map(copies))};`
 }
 
 /** Whether the servers may take a statement, and put copies where it asks for them. */
