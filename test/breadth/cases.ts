@@ -41,7 +41,7 @@ const FAULTS: readonly Case[] = [
   },
   {
     name: 'without-ec2',
-    minutes: 8,
+    minutes: 9,
     lines: [
       COPY_FAULTS,
       ...labUp('--images valkey,kafka'),
@@ -72,7 +72,7 @@ const EXAMPLES: readonly Case[] = [
   },
   {
     name: 'runbooks',
-    minutes: 9,
+    minutes: 7,
     lines: [run('cassandra/deleted-row cassandra/full-disk mysql/purged-logs')],
     shows: examples(
       'scenarios',
@@ -83,7 +83,7 @@ const EXAMPLES: readonly Case[] = [
   },
   {
     name: 'own-loads',
-    minutes: 7,
+    minutes: 5,
     lines: [run('mysql/orders cassandra/orders')],
     shows: ['driver:mysql', ...examples('scenarios', 'mysql/orders', 'cassandra/orders')],
   },
@@ -107,7 +107,7 @@ const EXAMPLES: readonly Case[] = [
   },
   {
     name: 'dump',
-    minutes: 4,
+    minutes: 6,
     lines: [
       'cp "$SUITE"/with-load/* .',
       run(`patroni-sync/each-zone ${ONE_TRIAL} --hold 70s`),
@@ -124,7 +124,7 @@ const EXAMPLES: readonly Case[] = [
   },
   {
     name: 'mended-shop',
-    minutes: 12,
+    minutes: 11,
     folder: 'shop',
     lines: ['node build.ts', run(`mended ${ONE_TRIAL}`)],
     shows: examples('shop/scenarios/mended', 'standby', 'each-zone'),
@@ -170,7 +170,7 @@ const TRIALS: readonly Case[] = [
   },
   {
     name: 'existing-and-copy',
-    minutes: 7,
+    minutes: 5,
     lines: [
       ...labUp('--images etcd'),
       'kubectl create namespace shop',

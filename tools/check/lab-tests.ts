@@ -103,7 +103,7 @@ export const SECONDS: Readonly<Record<string, number>> = {
   'test/commands/migrate-checks.long.lab.test.ts': 360,
   'test/commands/migrate-stand-ins.long.lab.test.ts': 240,
   'test/commands/migrate-killed.long.lab.test.ts': 240,
-  'test/commands/nightly-workflow.long.lab.test.ts': 1200,
+  'test/commands/nightly-workflow.long.lab.test.ts': 900,
   'lib/cli/init/limits.long.lab.test.ts': 20,
   'test/commands/install-operator.long.lab.test.ts': 600,
   'test/neighbours/observer.long.lab.test.ts': 720,

@@ -32,6 +32,10 @@ test('the breadth suite takes about three hours, and the nights run it too', () 
   expect(everything).toEqual(expect.arrayContaining(parts))
 })
 
+test('all long suites together take at most 20 hours', () => {
+  expect(totalMinutes(everything)).toBeLessThanOrEqual(20 * 60)
+})
+
 test('no night runs a scenario that its sample is meant to fail', () => {
   const words = everything.flatMap(({ name, command }) =>
     name.startsWith('night:') ? command : [],
