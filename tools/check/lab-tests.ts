@@ -72,7 +72,7 @@ export const SECONDS: Readonly<Record<string, number>> = {
   'lab/artifacts/seed-containerd.long.lab.test.ts': 60,
   'fixtures/cassandra/migration/legacy-ring.long.lab.test.ts': 600,
   'fixtures/cassandra/migration/migrate-mistakes.long.lab.test.ts': 240,
-  'fixtures/cassandra/migration/migrate-page.long.lab.test.ts': 900,
+  'fixtures/cassandra/migration/migrate-page.long.lab.test.ts': 600,
   'lib/databases/cassandra/fixes.long.lab.test.ts': 60,
   'lib/databases/etcd/fixes.long.lab.test.ts': 15,
   'lib/databases/kafka/fixes.long.lab.test.ts': 25,
