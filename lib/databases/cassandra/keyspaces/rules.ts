@@ -193,7 +193,7 @@ export const LOGIN_COPIES: Rule = {
         : {
             severity: isRedeployed ? 'medium' : 'low',
             reason: `${name} asks for credentials, and nothing was seen that gives keyspace system_auth more than one replica. ${result}`,
-            fix: `Alter the keyspace, and then run "nodetool repair --full system_auth" on each node without delay. Make that the last statement of your setup scripts too, because logins may then need two nodes. ${alterFix('system_auth', subject)}`,
+            fix: `Alter the keyspace, and then run "nodetool repair --full system_auth" on each node without delay. End your setup scripts with the same statement, because logins may then need two nodes. ${alterFix('system_auth', subject)}`,
           },
     ]
   },
