@@ -76,7 +76,7 @@ function verdicts(): Part[] {
   return uncovered.map(([folder, { survives, hasLongOutage }]) => ({
     name: `verdict:${folder.split('/').at(-1)}`,
     // A failure ends the run after one trial.
-    minutes: survives ? (hasLongOutage ? 20 : 8) : 5,
+    minutes: survives ? (hasLongOutage ? 15 : 8) : 5,
     command: vitestOnLab('verdicts', '-t', titled(folder)),
     counts: 'vitest-named',
   }))
