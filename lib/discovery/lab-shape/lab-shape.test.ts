@@ -228,7 +228,7 @@ test('all obstacles are named at once, each with its cause', () => {
     expect.stringMatching(/StatefulSet a .*hostname=db-1.*which zone/),
     expect.stringMatching(/StatefulSet b .*label rack/),
     expect.stringMatching(/StatefulSet c .*hugepages/),
-    expect.stringMatching(/StatefulSet d .*near each other/),
+    expect.stringMatching(/StatefulSet d .*anti-affinity/),
   ])
 })
 
