@@ -13,7 +13,7 @@ import { describePlan, type Plan } from '../runner/plan/describe-plan.ts'
 import { planRun } from '../runner/plan/plan-run.ts'
 import { existingText } from '../runner/plan/existing.ts'
 import type { PlannedObject } from '../runner/plan/objects.ts'
-import { cleanLine } from '../base/std/text.ts'
+import { cleanLine, formatDuration } from '../base/std/text.ts'
 import { riskText } from './risk-text.ts'
 import { cacheRunningLab } from '../cluster/targets/running-lab.ts'
 import { TRIAL_KINDS, trialKindOf } from '../base/model/trial-kinds.ts'
@@ -32,7 +32,7 @@ export async function showPlan(filters: string[], flags: Omit<PlanFlags, 'out'>)
   if (flags.budgetUsd !== undefined) refuseAboveBudget(plan, flags.budgetUsd)
 }
 
-type TextFlags = Pick<PlanFlags, 'quick' | 'partition' | 'verbose'>
+type TextFlags = Pick<PlanFlags, 'quick' | 'partition' | 'hold' | 'timeLimit' | 'verbose'>
 
 /** A plan for a person to read. */
 export function planText(plan: Plan, flags: ChartFlags & TextFlags = {}): string {
@@ -90,7 +90,7 @@ export function planText(plan: Plan, flags: ChartFlags & TextFlags = {}): string
           ...callsText(plan),
           '',
         ]),
-    ...timeAndCost(plan),
+    ...timeAndCost(plan, flags),
     ...(plan.refusals.length === 0 ? [] : ['', 'A run would be refused:']),
     ...plan.refusals.flatMap(({ text, todo }) => [`  ${text}`, `    ${todo}`]),
   ].join('\n')
@@ -101,7 +101,7 @@ const LONG_OUTAGE_MS = 405_000
 
 function zoneTestText(
   { scenarios, existing, outageLimitMs = Infinity }: Plan,
-  { quick, partition }: TextFlags,
+  { quick, partition, hold }: TextFlags,
 ): string[] {
   const trials = scenarios.filter(
     ({ options, skippedBecause }) => options.eachZone && skippedBecause === null,
@@ -119,10 +119,11 @@ function zoneTestText(
       .map(({ planned }) => `  ${planned}`),
     '  If the database has a primary, it tries to move that into each zone before it takes the zone.',
     quick
-      ? '  With --quick, no outage is long. A zone that was cut off gets no outage, unless a risk calls for one.'
+      ? "  With --quick, no outage waits for Kubernetes' evictions. A zone that was cut off gets no outage, unless a risk calls for one."
       : outageLimitMs < LONG_OUTAGE_MS
         ? "  As with --quick, no outage lasts past Kubernetes' evictions where the limit above applies."
         : "  One outage lasts past Kubernetes' evictions, about six minutes, unless run gets --quick.",
+    ...(hold ? [`  Each fault lasts at least the ${formatDuration(hold)} of --hold.`] : []),
     '  It stops at the first failure, unless run gets --keep-going.',
     '',
   ]
@@ -224,7 +225,7 @@ function callsText({ calls }: Plan): string[] {
   })
 }
 
-function timeAndCost(plan: Plan): string[] {
+function timeAndCost(plan: Plan, { timeLimit = Infinity }: TextFlags): string[] {
   const { scenarios, typicalSeconds, withoutTypicalSeconds } = plan
   const others = withoutTypicalSeconds === 1 ? '1 scenario' : `${withoutTypicalSeconds} scenarios`
   const unknown = withoutTypicalSeconds > 0 ? `, plus ${others} of unknown duration` : ''
@@ -234,6 +235,11 @@ function timeAndCost(plan: Plan): string[] {
       (withoutTypicalSeconds > 0 && withoutTypicalSeconds === scenarios.length - skipped
         ? 'the duration is unknown.'
         : `about ${Math.ceil(typicalSeconds / 60)} min on the lab${unknown}.`),
+    ...(timeLimit < typicalSeconds * 1000
+      ? [
+          `The time limit of ${formatDuration(timeLimit)} would stop the run early. Raise it, or go on with run --resume.`,
+        ]
+      : []),
     ...costText(plan),
   ]
 }

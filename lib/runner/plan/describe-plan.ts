@@ -177,7 +177,10 @@ async function describeOn(
   const behind: NodesBehind =
     found && cluster ? await nodesBehind(cluster, found) : UNKNOWN_LAB_ACCOUNT
   const version = found?.kubernetesVersion ?? options.kubernetes
-  const { risks, doubts, unseenSchemas } = await planRisks(manifests, found?.zones, version, access)
+  const chosen = Object.fromEntries(
+    Object.entries(manifests).filter(([setup]) => setupsOf(selected).includes(setup)),
+  )
+  const { risks, doubts, unseenSchemas } = await planRisks(chosen, found?.zones, version, access)
   const given = await imagesOfUser(setupsOf(selected), manifests, operators)
   const images = kind === 'lab' ? await planImages(given, settings) : []
   const { onAwsSeconds, ...time } = estimateRunTime(running)
