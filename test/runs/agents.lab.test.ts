@@ -168,6 +168,7 @@ async function withoutProxy(): Promise<Cluster> {
   const header = { apiVersion: 'rbac.authorization.k8s.io/v1', metadata: { name: 'no-proxy' } }
   const rules = [
     { apiGroups: [''], resources: ['pods', 'pods/exec', 'configmaps'], verbs: ['get', 'create'] },
+    { apiGroups: [''], resources: ['nodes'], verbs: ['list'] },
   ]
   await objects.create({ ...header, kind: 'ClusterRole', rules })
   await objects.create({
