@@ -6,20 +6,21 @@ import { type PrimarySwitch, switchPrimary } from '../sql-zones/switch-primary.t
 import { clusterOf } from './cloudnative-pg/cluster.ts'
 import { requestSwitchover } from './cloudnative-pg/switch-over.ts'
 import { readRoles } from './database.ts'
-import { candidatesOf, readMembers } from './patroni/members.ts'
+import { candidatesOf } from './patroni/members.ts'
 import { runsPatroni } from './patroni/read-configuration.ts'
+import { readSettledMembers } from './patroni/settled-members.ts'
 import { switchOverPatroni } from './patroni/switch-over.ts'
 
 const nameOf = ({ metadata }: V1Pod): string => metadata?.name ?? ''
 
-/** Only Patroni can bar a standby. Any other manager may promote each one. */
+/** Only Patroni can bar a standby, so this waits for its choice. Any other manager may promote each one. */
 export async function readCandidates(
   context: ScenarioContext,
   primary: string,
 ): Promise<Pick<DatabaseReview, 'candidates'>> {
   const pods = await (await context.deployment()).pods()
   const asked = pods.find((pod) => nameOf(pod) === primary && runsPatroni(pod))
-  const members = asked && (await readMembers(context.run.cluster, asked, pods))
+  const members = asked && (await readSettledMembers(context.run.cluster, asked, pods))
   return members ? { candidates: candidatesOf(members, pods.map(nameOf)) } : {}
 }
 

@@ -37,7 +37,8 @@ export const postgresqlZoneTest: TestedDatabase = {
     const { primary, servers, route } = await inspect(context)
     const connection = await connectionWith(context, deployment, primary.pod)
     const manager = await readManager(context, primary.pod)
-    // Patroni names a synchronous standby only in its next cycle after that standby has caught up.
+    const candidates = await readCandidates(context, primary.pod)
+    // A manager names a synchronous standby only some time after that standby has caught up.
     const isDue = manager.promotesOnlyCurrent === true && servers.length > 1
     const wait = await pollOrLast(
       { what: 'a synchronous standby', budget: 'peerDown', intervalMs: 1000 },
@@ -48,7 +49,7 @@ export const postgresqlZoneTest: TestedDatabase = {
     const { risks, answered } = standbyRisks(primary, servers, wait, manager, overrides)
     return {
       primary: primary.pod,
-      ...(await readCandidates(context, primary.pod)),
+      ...candidates,
       risks: [...risks, ...route.risks],
       answered,
       doubts: overrideDoubts(wait, overrides),

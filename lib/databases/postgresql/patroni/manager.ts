@@ -19,7 +19,19 @@ const settingsSchema = z.object({
   pause: flag,
   synchronous_mode: flag,
   synchronous_mode_strict: flag,
+  synchronous_node_count: z.coerce.number().min(1).catch(1),
 })
+
+/** How many synchronous standbys Patroni will have with this configuration, if all are healthy. */
+export function dueSynchronousStandbys(
+  configuration: unknown,
+  members: readonly PatroniMember[],
+): number {
+  const settings = settingsSchema.safeParse(configuration).data
+  if (!settings?.synchronous_mode || settings.pause) return 0
+  const eligible = members.filter(({ isLeader, mayBeSynchronous }) => !isLeader && mayBeSynchronous)
+  return Math.min(settings.synchronous_node_count, eligible.length)
+}
 
 const WHERE = "Patroni's dynamic configuration (patronictl edit-config, or your operator's object)"
 

@@ -15,9 +15,10 @@ export interface PatroniMember {
   readonly mayLead: boolean
   /** Whether it has the tag `nosync`. Older versions ignore `nostream` and `sync_priority`, so those don't count. */
   readonly isNoSync: boolean
+  /** Whether no tag keeps it from becoming a synchronous standby, in any version. */
+  readonly mayBeSynchronous: boolean
 }
 
-const tag = z.unknown().optional()
 const clusterSchema = z.object({
   pause: z.boolean().default(false),
   members: z.array(
@@ -26,7 +27,7 @@ const clusterSchema = z.object({
       role: z.string(),
       state: z.string(),
       host: z.string().default(''),
-      tags: z.object({ nofailover: tag, failover_priority: tag, nosync: tag }).default({}),
+      tags: z.record(z.string(), z.unknown()).default({}),
     }),
   ),
 })
@@ -51,15 +52,18 @@ export function membersOf(answer: unknown, pods: readonly V1Pod[]): PatroniMembe
         [name, host.split('.')[0]].includes(metadata?.name) || host === status?.podIP,
     )
     // The tag nofailover overrides the priority.
-    const isBarred = tags.nofailover ?? Number(tags.failover_priority ?? 1) <= 0
+    const isBarred = tags['nofailover'] ?? Number(tags['failover_priority'] ?? 1) <= 0
     return {
       name,
       pod: pod?.metadata?.name,
       isLeader: role === 'leader',
       isSynchronous: isSynchronous(role),
       isRunning: ['running', 'streaming'].includes(state),
-      mayLead: !data.pause && !isBarred && !(needsSync && tags.nosync),
-      isNoSync: Boolean(tags.nosync),
+      mayLead: !data.pause && !isBarred && !(needsSync && tags['nosync']),
+      isNoSync: Boolean(tags['nosync']),
+      mayBeSynchronous:
+        !['nosync', 'nostream', 'replicatefrom'].some((key) => tags[key]) &&
+        Number(tags['sync_priority'] ?? 1) > 0,
     }
   })
 }

@@ -6,6 +6,7 @@ import type { ScenarioContext } from '../../../runner/scenario/context.ts'
 import { poll } from '../../../base/std/poll.ts'
 import { replicationProblem } from '../database.ts'
 import { type PatroniMember, readMembers } from './members.ts'
+import { readSettledMembers } from './settled-members.ts'
 
 /** Prints the arguments of each process on a line. */
 const PROCESSES = 'for file in /proc/[0-9]*/cmdline; do cat "$file"; echo; done'
@@ -28,7 +29,7 @@ export async function switchOverPatroni(
   const deployment = await context.deployment()
   const pods = await deployment.pods()
   const pod = pods.find(({ metadata }) => metadata?.name === to)
-  const first = pod && (await readMembers(context.run.cluster, pod, pods))
+  const first = pod && (await readSettledMembers(context.run.cluster, pod, pods))
   const wanted = first?.find((member) => member.pod === to)
   if (!pod || !first || !wanted?.mayLead) {
     throw new UnmetNeedError(`needs a Patroni that lists ${to} as a member that may lead`)
