@@ -28,10 +28,10 @@ export function switchAround(): void {
     const next = await asynchronousStandby(context)
     if (next !== undefined) {
       // Patroni then has no synchronous standby until its next cycle, as after its first start.
-      const { owned, workload } = await context.deployment()
-      assert.ok(owned)
-      await context.change(owned, 'delete the record of the synchronous standby', ({ core }) =>
-        core.deleteNamespacedEndpoints({ namespace: workload.namespace, name: 'patroni-sync' }),
+      const own = await context.ownDeployment()
+      const { namespace } = own.workload
+      await context.change(own, 'delete the record of the synchronous standby', ({ core }) =>
+        core.deleteNamespacedEndpoints({ namespace, name: 'patroni-sync' }),
       )
       await switchOverPatroni(context, next, { isIdle: false })
       assert.equal((await tested.review(context)).primary, next)
