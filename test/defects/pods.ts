@@ -22,7 +22,7 @@ export async function deleteByForce({
   )
 }
 
-/** Deletes the pod of a server that the fault has spared, and doesn't wait for it. */
+/** Deletes the pod of a server, and doesn't wait for it. */
 export async function loseAnother(context: ScenarioContext, name: string): Promise<void> {
   const deployment = await context.ownDeployment()
   await context.change(deployment, `delete pod ${name}`, ({ core }) =>

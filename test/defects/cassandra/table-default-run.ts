@@ -1,21 +1,22 @@
 import type { Defect, DefectRun } from '../defect.ts'
 import { loseAnother } from '../pods.ts'
 
-/** The faults of the default run, each with pods that it doesn't hit. */
+/** The faults of the default run, each with the pods to delete. */
 const FAULTS = [
   ['cordon', ['cassandra-1']],
   ['detach', ['cassandra-0']],
-  // With a spare node, the first server may be back before the heal, so two more must go.
-  ['terminate', ['cassandra-0', 'cassandra-1']],
+  // With a spare node, the first server may be back before the heal, so it goes again. One must stay,
+  // or the servers lose each other's addresses.
+  ['terminate', ['cassandra-0', 'cassandra-2']],
 ] as const
 
 /** Defects that each fault of `npm test` must notice. */
-export const DEFAULT_RUN_DEFECTS: readonly Defect[] = FAULTS.map(([name, spared]): Defect => ({
+export const DEFAULT_RUN_DEFECTS: readonly Defect[] = FAULTS.map(([name, lost]): Defect => ({
   name: `second-server-in-${name}`,
-  defect: 'More servers are lost when the heal begins, so that two are away at once.',
+  defect: 'A second server is lost when the heal begins, while the first is still away.',
   seams: {
     whileClosed: async (context) => {
-      for (const pod of spared) await loseAnother(context, pod)
+      for (const pod of lost) await loseAnother(context, pod)
     },
   },
   red: {
