@@ -4,6 +4,7 @@ import type { FaultEffect, FaultPlan } from '../../lib/faults/fault.ts'
 import { pauseProcess } from '../../lib/faults/pause-process.ts'
 import { servedLimits } from '../../lib/runner/scenario/clients/clients-limits.ts'
 import type { ScenarioContext, ScenarioPod } from '../../lib/runner/scenario/context.ts'
+import type { Database } from '../../lib/runner/scenario/database.ts'
 
 /** Deletes a pod without waiting for its kubelet, which could not report that the pod has ended. */
 export async function deleteByForce({
@@ -22,12 +23,23 @@ export async function deleteByForce({
   )
 }
 
-/** Deletes the pod of a server, and doesn't wait for it. */
-export async function loseAnother(context: ScenarioContext, name: string): Promise<void> {
+/** Waits for longer than the allowed gap for clients while one pod is away. */
+function outlastGap(database: Database): Promise<void> {
+  return setTimeout((servedLimits(database).during.maxGapMs ?? 0) + 5000)
+}
+
+/** Deletes pods, and then delays the heal, so that a quick start can't end the outage in time. */
+export async function loseServers(
+  context: ScenarioContext,
+  names: readonly string[],
+): Promise<void> {
   const deployment = await context.ownDeployment()
-  await context.change(deployment, `delete pod ${name}`, ({ core }) =>
-    core.deleteNamespacedPod({ namespace: deployment.workload.namespace, name }),
-  )
+  for (const name of names) {
+    await context.change(deployment, `delete pod ${name}`, ({ core }) =>
+      core.deleteNamespacedPod({ namespace: deployment.workload.namespace, name }),
+    )
+  }
+  await outlastGap(deployment.database)
 }
 
 /** Pauses the database in the pod that the fault is meant for, and then injects the fault. */
@@ -57,8 +69,7 @@ export async function hangTheOthers<Effect extends FaultEffect>(
   const hanging = await Promise.all(
     others.map(({ pod }) => cause(pauseProcess, faultContext, { pod, container })),
   )
-  // Longer than the allowed gap for clients while one pod is away.
-  await setTimeout((servedLimits(deployment.database).during.maxGapMs ?? 0) + 5000)
+  await outlastGap(deployment.database)
   await Promise.all(hanging.map((pause) => pause.heal()))
   return inject()
 }

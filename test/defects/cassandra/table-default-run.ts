@@ -1,5 +1,5 @@
 import type { Defect, DefectRun } from '../defect.ts'
-import { loseAnother } from '../pods.ts'
+import { loseServers } from '../pods.ts'
 
 /** The faults of the default run, each with the pods to delete. */
 const FAULTS = [
@@ -14,11 +14,7 @@ const FAULTS = [
 export const DEFAULT_RUN_DEFECTS: readonly Defect[] = FAULTS.map(([name, lost]): Defect => ({
   name: `second-server-in-${name}`,
   defect: 'A second server is lost when the heal begins, while the first is still away.',
-  seams: {
-    whileClosed: async (context) => {
-      for (const pod of lost) await loseAnother(context, pod)
-    },
-  },
+  seams: { whileClosed: (context) => loseServers(context, lost) },
   red: {
     id: `cassandra/failover/${name}`,
     errorClass: 'AvailabilityError',
