@@ -44,7 +44,7 @@ import { FUTURE_RUN_ID, type PlannedCall, plannedCalls } from './planned-calls.t
 import { type PlannedRisk, planRisks } from './risks.ts'
 import { plannedJobs } from './own-changes.ts'
 import { type PreparedSetup, prepareSetups } from '../preflight/prepare-setup.ts'
-import { setupsOf } from '../project/setup-manifests.ts'
+import { manifestsFor, setupsOf } from '../project/setup-manifests.ts'
 import { snapshotOf } from '../../cluster/kube/snapshot.ts'
 import type { Seen } from '../preflight/for-run.ts'
 
@@ -177,9 +177,7 @@ async function describeOn(
   const behind: NodesBehind =
     found && cluster ? await nodesBehind(cluster, found) : UNKNOWN_LAB_ACCOUNT
   const version = found?.kubernetesVersion ?? options.kubernetes
-  const chosen = Object.fromEntries(
-    Object.entries(manifests).filter(([setup]) => setupsOf(selected).includes(setup)),
-  )
+  const chosen = manifestsFor(selected, manifests)
   const { risks, doubts, unseenSchemas } = await planRisks(chosen, found?.zones, version, access)
   const given = await imagesOfUser(setupsOf(selected), manifests, operators)
   const images = kind === 'lab' ? await planImages(given, settings) : []

@@ -14,7 +14,7 @@ import type { TargetOptions } from '../project/choose-target.ts'
 import { copyOptions } from '../project/copies.ts'
 import { manifestChanges, readManifests, readSchemas } from '../project/manifests.ts'
 import { currentProject, databaseNames } from '../project/project.ts'
-import { setupsOf } from '../project/setup-manifests.ts'
+import { manifestsFor } from '../project/setup-manifests.ts'
 import { givenImages } from '../project/substituted-images.ts'
 import { checkManifests } from './check-options.ts'
 import type { Params } from './choose-scenarios.ts'
@@ -55,8 +55,7 @@ export async function findOptions(
     request.manifests ?? {},
     withoutExisting(selected, existing),
   )
-  const deployed = Object.entries(manifests).filter(([setup]) => setupsOf(selected).includes(setup))
-  const operators = await chooseOperators(request, Object.fromEntries(deployed))
+  const operators = await chooseOperators(request, manifestsFor(selected, manifests))
   const options: FoundOptions['options'] = {
     keep: false,
     require: [],

@@ -11,6 +11,15 @@ export function setupsOf(scenarios: readonly Pick<ScenarioInfo, 'id'>[]): string
   return [...new Set(scenarios.map(({ id }) => setupOfId(id)))]
 }
 
+/** The paths of the user's manifests, without the setups that none of these scenarios deploys. */
+export function manifestsFor(
+  scenarios: readonly Pick<ScenarioInfo, 'id'>[],
+  given: Readonly<Record<string, string>>,
+): Record<string, string> {
+  const setups = setupsOf(scenarios)
+  return Object.fromEntries(Object.entries(given).filter(([setup]) => setups.includes(setup)))
+}
+
 /**
  * The manifests of a setup: the user's, or else zonefall's own. Empty if there are neither.
  *
