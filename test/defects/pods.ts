@@ -28,7 +28,10 @@ function outlastGap(database: Database): Promise<void> {
   return setTimeout((servedLimits(database).during.maxGapMs ?? 0) + 5000)
 }
 
-/** Deletes pods, and then delays the heal, so that a quick start can't end the outage in time. */
+/**
+ * Deletes pods, and then delays the heal. That prolongs the outage only if they wait for the fault's
+ * victim: a StatefulSet restarts a pod with a lower ordinal at once.
+ */
 export async function loseServers(
   context: ScenarioContext,
   names: readonly string[],
