@@ -1,4 +1,5 @@
 import type { Receipt } from '../../../base/model/load.ts'
+import { hasFields, textOf } from './value-text.ts'
 
 /**
  * A receipt as JSON. A date, a bigint and bytes keep their types, because `find` binds them as parameters.
@@ -93,19 +94,4 @@ function keyOf(value: unknown, fields: readonly string[]): string {
   if (!hasFields(value)) return textOf(value)
   const values = fields.length > 0 ? fields.map((name) => value[name]) : Object.values(value)
   return values.map(textOf).join('\0')
-}
-
-function textOf(value: unknown): string {
-  // oxlint-disable-next-line typescript/no-base-to-string -- It is no object.
-  if (typeof value !== 'object') return String(value)
-  if (value instanceof Date) return value.toISOString()
-  if (value instanceof Uint8Array) return Buffer.from(value).toString('hex')
-  if (!hasFields(value)) return String(JSON.parse(JSON.stringify(value)))
-  const names = Object.keys(value).toSorted()
-  return JSON.stringify(names.map((name) => [name, textOf(value[name])]))
-}
-
-function hasFields(value: unknown): value is Record<string, unknown> {
-  if (typeof value !== 'object' || value === null) return false
-  return !(value instanceof Uint8Array || 'toJSON' in value)
 }
