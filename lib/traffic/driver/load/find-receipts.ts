@@ -1,6 +1,7 @@
 import type { Load } from '../../../base/model/load.ts'
 import type { LoadCall } from './load-call.ts'
-import { matchAnswers, parseReceipt } from './receipts.ts'
+import { parseReceipt } from './receipt-text.ts'
+import { matchAnswers } from './receipts.ts'
 
 /** `find` never gets more receipts at once than when it was tried, so no `LIMIT` turns into a loss. */
 export const RECEIPTS_AT_ONCE = 75

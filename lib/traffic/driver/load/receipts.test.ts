@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest'
 import type { Receipt } from '../../../base/model/load.ts'
-import { madeUpLike, matchAnswers, parseReceipt, receiptText } from './receipts.ts'
+import { parseReceipt, receiptText } from './receipt-text.ts'
+import { madeUpLike, matchAnswers } from './receipts.ts'
 
 test.for<[Receipt, unknown, unknown]>([
   [0, { id: '0' }, { id: 0, more: 1 }],

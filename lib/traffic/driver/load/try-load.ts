@@ -7,7 +7,8 @@ import { messageOf } from '../../../base/std/message-of.ts'
 import { before } from '../client/connecting.ts'
 import { type Answers, findReceipts, RECEIPTS_AT_ONCE } from './find-receipts.ts'
 import { LoadCall } from './load-call.ts'
-import { madeUpLike, parseReceipt, receiptText } from './receipts.ts'
+import { parseReceipt, receiptText } from './receipt-text.ts'
+import { madeUpLike } from './receipts.ts'
 import { ChangedRows, refusal } from './refusals.ts'
 
 export type Lend = NonNullable<Connection['lend']>

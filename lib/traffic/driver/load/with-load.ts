@@ -10,7 +10,7 @@ import { setsByRun } from '../client/sets-by-run.ts'
 import { findReceipts, RECEIPTS_AT_ONCE } from './find-receipts.ts'
 import { LoadCall } from './load-call.ts'
 import type { ReceiptBook } from './receipt-book.ts'
-import { receiptText } from './receipts.ts'
+import { receiptText } from './receipt-text.ts'
 import { type Lend, tryLoad } from './try-load.ts'
 
 /** A driver whose inserts call a team's `write`, whose reads call its `find`, and whose `setUp` tries both. */
