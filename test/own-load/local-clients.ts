@@ -4,11 +4,12 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { gunzipSync } from 'node:zlib'
-import type { GivenReceipt, OperationRecord } from '../../lib/base/model/operation.ts'
+import type { OperationRecord } from '../../lib/base/model/operation.ts'
 import { until } from '../../lib/base/std/poll.ts'
 import { tryOwnLoad } from '../../lib/runner/scenario/clients/set-up-data.ts'
 import { bundleAgent, type BundledDatabase } from '../../lib/traffic/agent/bundle.ts'
 import { AgentFleet } from '../../lib/traffic/agent/remote/fleet.ts'
+import { ReceiptLog } from '../../lib/traffic/agent/remote/receipt-log.ts'
 import { RemoteAgent } from '../../lib/traffic/agent/remote/remote-agent.ts'
 import { AgentUnreachable, type Transport } from '../../lib/traffic/agent/remote/transport.ts'
 import type { OperationAccess } from '../../lib/traffic/driver/client/access.ts'
@@ -45,7 +46,7 @@ export class LocalClients implements AsyncDisposable {
     const { zones, sets } = this.#load
     this.#dir = await mkdtemp(join(tmpdir(), 'zonefall-agents-'))
     await writeFile(join(this.#dir, 'agent.mjs'), gunzipSync(await bundleAgent(bundled)))
-    const receipts: GivenReceipt[] = []
+    const receipts = new ReceiptLog()
     const members = []
     for (const zone of zones) {
       const agent = new RemoteAgent({ zone, pod: zone }, await this.restart(zone), nowNs, receipts)
@@ -53,7 +54,7 @@ export class LocalClients implements AsyncDisposable {
       members.push({ agent, isLost: false, loads: [] })
     }
     const events = { emit: () => undefined }
-    this.#fleet = Reflect.construct(AgentFleet, [{ events, runNowNs: nowNs }, members])
+    this.#fleet = Reflect.construct(AgentFleet, [{ events, runNowNs: nowNs }, members, receipts])
     const pace = this.#pace
     await this.#fleet.load(
       sets ? sweepSchedules({ ...pace, sets }) : setSchedules(pace),

@@ -5,12 +5,18 @@ import { gunzip } from 'node:zlib'
 import type { OperationAccess } from '../driver/client/access.ts'
 import { OperationClient } from '../driver/client/operation-client.ts'
 import { type Driver, UnsupportedError } from '../../base/model/driver.ts'
-import { type GivenReceipt, type OperationRecord, receiptsIn } from '../../base/model/operation.ts'
+import { type OperationRecord, receiptsIn } from '../../base/model/operation.ts'
 import { messageOf } from '../../base/std/message-of.ts'
 import { parseSchedule } from '../workloads/schedule-text.ts'
 import { AgentState } from './agent-state.ts'
 import { OpenLoop } from './open-loop.ts'
-import type { AgentStatus, ClockReading, LoadRequest, SetUpAnswer } from './protocol.ts'
+import type {
+  AgentStatus,
+  ClockReading,
+  LoadRequest,
+  ReceiptsRequest,
+  SetUpAnswer,
+} from './protocol.ts'
 import { Spool } from './spool.ts'
 import type { Load } from '../../base/model/load.ts'
 import { ReceiptBook } from '../driver/load/receipt-book.ts'
@@ -126,10 +132,11 @@ export class Agent {
   }
 
   /** Takes receipts to look for. Only the sample is durable: a new process is told the others again. */
-  async learn(receipts: readonly GivenReceipt[]): Promise<void> {
-    for (const receipt of receipts) this.#receipts.add(receipt)
-    const { sample } = this.#receipts
-    if (this.#state.now.sample === undefined) await this.#state.change({ sample })
+  async learn({ sample, receipts }: ReceiptsRequest): Promise<void> {
+    const book = this.#receipts
+    book.sample ??= sample
+    for (const receipt of receipts) book.add(receipt)
+    if (this.#state.now.sample === undefined) await this.#state.change({ sample: book.sample })
   }
 
   /** @param isLate leaves out what is overdue, which would look like slow answers of the database */

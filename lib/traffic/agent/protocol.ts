@@ -47,7 +47,11 @@ export const loadRequest = z.object({
 })
 export type LoadRequest = z.infer<typeof loadRequest>
 
-export const receiptsRequest = z.array(givenReceiptSchema)
+export const receiptsRequest = z.object({
+  sample: z.string().optional(),
+  receipts: z.array(givenReceiptSchema),
+})
+export type ReceiptsRequest = z.infer<typeof receiptsRequest>
 
 /** It has no problem if the test data was made. */
 export const setUpAnswer = z.object({

@@ -43,8 +43,7 @@ export class Clients {
   readonly #kept: Installed['kept']
   /** The sets of earlier loads that they have read. */
   readonly #otherSets = new Set<string>()
-  /** Set if they run a team's load. */
-  readonly #receipts: GivenReceipt[] | undefined
+  readonly #bundled: Installed['bundled']
   /** @internal Set by `underLoad`. */
   notes: LoadNotes | undefined
   /** @internal Set by `stop()`. */
@@ -79,9 +78,9 @@ export class Clients {
 
   private constructor(
     context: ScenarioContext,
-    { fleet, load, database, places, bundled, receipts, kept }: Installed,
+    { fleet, load, database, places, bundled, kept }: Installed,
   ) {
-    this.#receipts = bundled.load === undefined ? undefined : receipts
+    this.#bundled = bundled
     this.context = context
     this.#places = places
     this.#kept = kept
@@ -186,7 +185,7 @@ export class Clients {
 
   #historiesSoFar(): ZoneHistory[] {
     const histories = this.#ownHistories()
-    if (!this.#receipts) return histories
+    if (this.#bundled.load === undefined) return histories
     const corrected = withoutReusedReceipts(histories.flatMap(({ records }) => records))
     return histories.map((one) => Object.assign({}, one, { records: one.records.map(corrected) }))
   }
@@ -246,8 +245,7 @@ export class Clients {
   ): Promise<readonly OperationRecord[]> {
     const keys = reads.map(({ key }) => key)
     for (const key of keys) this.#otherSets.add(key)
-    for (const receipt of receipts) this.#receipts?.push(receipt)
-    await this.#fleet.passReceipts()
+    await this.#fleet.passReceipts(receipts)
     const fromNs = this.nowNs()
     await this.#step('read the sets of earlier clients', () =>
       this.#send(this.#load.readsOf(reads, fromNs / 1e6)),
@@ -318,7 +316,7 @@ export class Clients {
   /** @internal */
   get dataName(): string | undefined {
     const { dataName, options } = this.#database.access
-    return this.subject === 'clients' && !options?.['statements'] && !this.#receipts
+    return this.subject === 'clients' && !options?.['statements'] && !this.#bundled.load
       ? dataName
       : undefined
   }

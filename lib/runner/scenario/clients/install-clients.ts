@@ -13,7 +13,6 @@ import { banksOf, type ClientsLoad, loadOf, newLoadName } from './clients-load.t
 import type { LoadParams } from './clients-options.ts'
 import { KeptWrites } from './earlier-writes.ts'
 import { chooseOwnLoad } from './own-load.ts'
-import type { GivenReceipt } from '../../../base/model/operation.ts'
 import { refuseLimit } from '../../../base/model/statements.ts'
 
 /** A database that is ready for clients. */
@@ -39,8 +38,6 @@ export interface ClientsDatabase {
 export interface Installed {
   readonly fleet: AgentFleet
   readonly bundled: BundledDatabase
-  /** See `FleetOptions`. */
-  readonly receipts: GivenReceipt[]
   readonly load: ClientsLoad
   readonly database: ClientsDatabase & { readonly access: OperationAccess }
   readonly places: CheckedClients['places']
@@ -74,7 +71,6 @@ export async function installClients(
     ...(ofApplication?.driver ?? deployment.database.facts),
     ...(file && { load: file }),
   }
-  const receipts: GivenReceipt[] = []
   const options = {
     ...prepared.access.options,
     ...(params.workload === 'bank' && { banks: banksOf(loadName, params) }),
@@ -87,7 +83,6 @@ export async function installClients(
     ...faultContext,
     namespace: deployment.workload.namespace,
     database: bundled,
-    receipts,
     access,
     // The zones' present nodes, because a terminated machine may have been replaced.
     zones: await Promise.all(
@@ -118,7 +113,7 @@ export async function installClients(
   const place = JSON.stringify([ofApplication !== undefined, dataName, statements, file])
   const kept = context.keptWrites.get(place) ?? new KeptWrites()
   context.keptWrites.set(place, kept)
-  return { fleet, bundled, receipts, load, database, places: { agents, healedBefore }, kept }
+  return { fleet, bundled, load, database, places: { agents, healedBefore }, kept }
 }
 
 /** The run's clock to the nanosecond; the timeline rounds it. */

@@ -1,12 +1,9 @@
 import { InconclusiveError } from '../../../base/model/errors.ts'
-import {
-  type GivenReceipt,
-  type OperationRecord,
-  receiptsIn,
-} from '../../../base/model/operation.ts'
+import { type OperationRecord, receiptsIn } from '../../../base/model/operation.ts'
 import { recordUnpacker } from '../packed-records.ts'
 import { type AgentStatus, agentStatus, chunk as chunkSchema } from '../protocol.ts'
 import type { ClockMap } from './clock-map.ts'
+import type { ReceiptLog } from './receipt-log.ts'
 
 /** A record as the agent wrote it down, on the clock of its incarnation. */
 interface RawRecord {
@@ -20,11 +17,11 @@ export class ChunkReader {
   readonly #agent: string
   readonly #records: RawRecord[] = []
   readonly #unpack = recordUnpacker()
-  readonly #receipts: GivenReceipt[]
+  readonly #receipts: ReceiptLog | undefined
   #last = 0
 
   /** @param receipts gets those of the records */
-  constructor(agent: string, receipts: GivenReceipt[] = []) {
+  constructor(agent: string, receipts?: ReceiptLog) {
     this.#receipts = receipts
     this.#agent = agent
   }
@@ -54,7 +51,7 @@ export class ChunkReader {
         )
       }
       this.#last = chunk
-      this.#receipts.push(...receiptsIn(records))
+      this.#receipts?.add(receiptsIn(records))
       for (const record of records) {
         this.#records.push({ incarnation, startClockNs, record: this.#unpack(record) })
       }

@@ -14,6 +14,7 @@ import { completeHistory } from '../../workloads/complete-history.ts'
 import { bundleAgent, type BundledDatabase } from '../bundle.ts'
 import { agentConfigMap, agentPod } from './agent-pod.ts'
 import { AgentFollower } from './follow-agent.ts'
+import { ReceiptLog } from './receipt-log.ts'
 import { RemoteAgent } from './remote-agent.ts'
 import { readNodes } from '../../../cluster/kube/node-state.ts'
 import { AgentUnreachable, untilReached, reachAgent } from './transport.ts'
@@ -31,8 +32,6 @@ export interface FleetOptions extends PodRules {
   readonly access?: DatabaseAccess
   /** One agent for each zone; zones without a node are left out. */
   readonly zones: readonly Zone[]
-  /** The agents add the receipts of a team's load to this list, and each is told all of it. */
-  readonly receipts?: GivenReceipt[]
   /** The run's clock, nanoseconds since its start. */
   readonly runNowNs: () => number
 }
@@ -67,6 +66,7 @@ const HEAD_START_NS = 1.5e9
 export class AgentFleet implements Disposable {
   readonly #options: FleetOptions
   readonly #members: readonly Member[]
+  readonly #receipts: ReceiptLog
   #startRunNs: number | undefined
 
   /**
@@ -84,22 +84,21 @@ export class AgentFleet implements Disposable {
         body: agentConfigMap(name, labels, bundle),
       }),
     )
+    const receipts = new ReceiptLog()
     const members = await Promise.all(
       zones
         .filter(({ nodes }) => nodes.length > 0)
         .map(async (zone): Promise<Member> => {
-          const agent = await bringUp(options, {
-            name: `${name}-${zone.name}`,
-            configMap: name,
-            zone,
-          })
+          const place = { name: `${name}-${zone.name}`, configMap: name, zone }
+          const agent = await bringUp(options, place, receipts)
           return { agent, isLost: false, loads: [] }
         }),
     )
-    return new AgentFleet(options, members)
+    return new AgentFleet(options, members, receipts)
   }
 
-  private constructor(options: FleetOptions, members: readonly Member[]) {
+  private constructor(options: FleetOptions, members: readonly Member[], receipts: ReceiptLog) {
+    this.#receipts = receipts
     this.#options = options
     this.#members = members
   }
@@ -118,8 +117,13 @@ export class AgentFleet implements Disposable {
     return this.#startRunNs
   }
 
-  /** Tells each agent the receipts that it lacks. While they run, that happens by itself. */
-  async passReceipts(): Promise<void> {
+  /**
+   * Tells each agent the receipts that it lacks. While they run, that happens by itself.
+   *
+   * @param earlier those of other loads, which they shall look for too
+   */
+  async passReceipts(earlier: readonly GivenReceipt[] = []): Promise<void> {
+    this.#receipts.add(earlier)
     await Promise.all(this.#present.map(({ agent }) => untilReached(() => agent.passReceipts())))
   }
 
@@ -295,6 +299,7 @@ export class AgentFleet implements Disposable {
 async function bringUp(
   options: FleetOptions,
   place: { readonly name: string; readonly configMap: string; readonly zone: Zone },
+  receipts: ReceiptLog,
 ): Promise<RemoteAgent> {
   const { cluster, namespace, labels, pulls, ownPods, access, events, runNowNs } = options
   const { name: pod, zone } = place
@@ -314,7 +319,7 @@ async function bringUp(
     }),
   )
   const transport = await reachAgent(cluster, { namespace, pod })
-  const agent = new RemoteAgent({ zone: zone.name, pod }, transport, runNowNs, options.receipts)
+  const agent = new RemoteAgent({ zone: zone.name, pod }, transport, runNowNs, receipts)
   await untilReached(() => agent.compareClocks())
   await untilReached(() => agent.readOn())
   const [sample] = agent.clocks.samples

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto'
 import { promisify } from 'node:util'
 import { gzip } from 'node:zlib'
-import type { GivenReceipt, Schedule } from '../../../base/model/operation.ts'
+import type { Schedule } from '../../../base/model/operation.ts'
 import { serialiseSchedule } from '../../workloads/schedule-text.ts'
 import { type OperationAccess, SCHEMA_CHANGE_MS } from '../../driver/client/access.ts'
 import {
@@ -15,13 +15,13 @@ import {
 } from '../protocol.ts'
 import { ChunkReader } from './chunk-reader.ts'
 import { ClockMap } from './clock-map.ts'
+import { ReceiptLog } from './receipt-log.ts'
 import type { Transport } from './transport.ts'
 
 /** Round trips of one comparison of clocks. */
 const ROUND_TRIPS = 15
 /** The agent unpacks and stores the whole schedule, which takes long on a busy node. */
 const LOAD_MS = 30_000
-const RECEIPTS_IN_A_REQUEST = 1000
 
 /** One agent as the harness sees it: its orders and its last report. */
 export class RemoteAgent {
@@ -33,19 +33,19 @@ export class RemoteAgent {
   /** The agent's last report about itself. */
   status: AgentStatus | undefined
   readonly #runNowNs: () => number
-  readonly #receipts: GivenReceipt[]
+  readonly #receipts: ReceiptLog
   /** How many of them one process of the agent has got. */
-  #told = { incarnation: 1, count: 0 }
+  #told: { readonly incarnation: number; readonly count: number } | undefined
 
   /**
    * @param runNowNs the run's clock, nanoseconds
-   * @param receipts those of a team's load. The agents of a fleet share this list, which only grows.
+   * @param receipts those of its fleet
    */
   constructor(
     about: { readonly zone: string; readonly pod: string },
     transport: Transport,
     runNowNs: () => number,
-    receipts: GivenReceipt[] = [],
+    receipts: ReceiptLog = new ReceiptLog(),
   ) {
     this.#receipts = receipts
     this.zone = about.zone
@@ -90,21 +90,21 @@ export class RemoteAgent {
   async setUp(): Promise<SetUpAnswer> {
     const answer = await this.transport.call('POST', '/set-up', '{}', SCHEMA_CHANGE_MS + 10_000)
     const parsed = setUpAnswer.parse(JSON.parse(answer))
-    if (parsed.sample !== undefined)
-      this.#receipts.push({ key: '', value: '', receipt: parsed.sample })
+    if (parsed.sample !== undefined) this.#receipts.addSample(parsed.sample)
     return parsed
   }
 
   /** Tells the agent the receipts that it lacks, so that its reads look for the writes of all zones. */
   async passReceipts(): Promise<void> {
+    // Those that arrive meanwhile wait for the next call, so that this one ends.
     const { length } = this.#receipts
     for (;;) {
       const incarnation = this.status?.incarnation ?? 1
-      const count = incarnation === this.#told.incarnation ? this.#told.count : 0
-      if (count >= length) return
-      const next = this.#receipts.slice(count, count + RECEIPTS_IN_A_REQUEST)
+      const count = incarnation === this.#told?.incarnation ? this.#told.count : undefined
+      const next = this.#receipts.since(count)
+      if (!next || (count ?? -1) >= length) return
       await this.#tell('/receipts', next)
-      this.#told = { incarnation, count: count + next.length }
+      this.#told = { incarnation, count: (count ?? 0) + next.receipts.length }
     }
   }
 
