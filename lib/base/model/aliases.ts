@@ -135,6 +135,27 @@ export function idsFormerlyWith(text: string): string[] {
   return [...FORMER_IDS].filter(([former]) => former.includes(text)).map(([, id]) => id)
 }
 
+/** Pairs of a sample's title and one that it had in an earlier release with `--title`. */
+const FORMER_TITLES: readonly (readonly [today: string, former: string])[] = [
+  [
+    'every key keeps its QUORUM in an outage of a zone with two pods, and no acknowledged write is lost',
+    'an outage of a zone with two pods costs no key its QUORUM and loses no acknowledged write',
+  ],
+  [
+    'an empty node in another zone replaces a lost one, and each row has all its replicas again',
+    'an empty node in another zone replaces a lost one, and each row has all its copies again',
+  ],
+  [
+    'a primary that is cut off stops before a standby takes over, and loses the writes that no standby got',
+    'a primary that is cut off stops before a standby takes over, and loses what it took alone',
+  ],
+]
+
+/** The earlier wordings of a title. */
+export function formerTitlesOf(title: string): string[] {
+  return FORMER_TITLES.flatMap(([today, former]) => (today === title ? former : []))
+}
+
 /** Adds the former name of `title`, for programs that read our JSON. */
 export function withClaim<T extends { readonly title: string }>(
   scenario: T,

@@ -1,3 +1,4 @@
+import { formerTitlesOf } from '../../base/model/aliases.ts'
 import { PreflightError } from '../../base/model/errors.ts'
 import { EXISTING_SETUP } from '../../base/model/existing-database.ts'
 import { setupOfId } from '../../base/model/run-time.ts'
@@ -220,7 +221,11 @@ function countSamplesLeftOut(
     .filter((info) => info.isSample && !info.options.onlyAsked && !selected.includes(info))
     .filter((info) => isInTier(info, highest))
     .filter(({ options }) => tags.length === 0 || tags.some((tag) => options.tags.includes(tag)))
-    .filter((info) => !title || title.test(info.title) || title.test(info.id)).length
+    .filter((info) => !title || matchesTitle(title, info)).length
+}
+
+function matchesTitle(pattern: RegExp, { id, title }: ScenarioInfo): boolean {
+  return [id, title, ...formerTitlesOf(title)].some((text) => pattern.test(text))
 }
 
 function chooseWithTitle(all: readonly ScenarioInfo[], { title, ...params }: Params): Choice {
@@ -228,7 +233,7 @@ function chooseWithTitle(all: readonly ScenarioInfo[], { title, ...params }: Par
   // Like a filter, a title looks in every tier.
   const isOwnChoice = params.existing !== undefined || params.hasManifestsFlag
   const wide = chooseWithoutTitle(all, isOwnChoice ? params : { tier: 'full', ...params })
-  const selected = wide.selected.filter((info) => title.test(info.title) || title.test(info.id))
+  const selected = wide.selected.filter((info) => matchesTitle(title, info))
   if (selected.length === 0) {
     throw new PreflightError(`No chosen scenario has a title or an id that matches ${title}.`, {
       hint: 'npx zonefall list shows the titles.',
