@@ -5,6 +5,8 @@ import { expect, test, vi } from 'vitest'
 import { collectScenarios } from '../../lib/runner/project/collect.ts'
 import { INSTALL_ROOT } from '../../lib/base/std/installation.ts'
 import { selectScenarios } from '../../lib/runner/project/select.ts'
+import { chooseAsked } from '../../lib/runner/plan/choose-scenarios.ts'
+import { currentId } from '../../lib/base/model/aliases.ts'
 import { compareRuns } from '../../lib/report/compare.ts'
 import { readRun } from '../../lib/report/read-run.ts'
 import { RELEASED, releasedLines } from './surface.ts'
@@ -45,6 +47,22 @@ test('every released scenario id selects one scenario, and is compared with it',
   }
 })
 
+test('every released title chooses its scenario with --title', () => {
+  const titled = released
+    .map((line) => /^title (\S+) (.+)/.exec(line))
+    .filter((one) => one !== null)
+  expect(titled.length).toBeGreaterThan(276)
+  const lost = titled.filter(([, id = '', text = '']) => {
+    const title = new RegExp(`^${RegExp.escape(text)}$`)
+    try {
+      return chooseAsked(known, { filters: [currentId(id)], title }).selected.length !== 1
+    } catch {
+      return true
+    }
+  })
+  expect(lost.map(([line]) => line)).toEqual([])
+})
+
 test('scenario(title, options, body) keeps its id, with a note', async () => {
   await using root = await tempDir()
   await mkdir(join(root.path, 'scenarios/db'), { recursive: true })
@@ -69,6 +87,6 @@ test('every other released line is still there', { timeout: 600_000 }, async () 
     ...possibleRisksOf(INSTALL_ROOT),
     ...(await printedOffline(INSTALL_ROOT, join(RELEASED, 'cc91d556'))),
   ])
-  const due = released.filter((line) => !line.startsWith('scenario ') && !needsCluster(line))
+  const due = released.filter((line) => !/^(scenario|title) /.test(line) && !needsCluster(line))
   expect(due.filter((line) => !today.has(line) && !CORRECTED.has(line))).toEqual([])
 })

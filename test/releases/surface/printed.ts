@@ -8,7 +8,7 @@ import { until } from '../../../lib/base/std/poll.ts'
 import { elementsOf, fieldsOf } from './shapes.ts'
 
 const listSchema = z.array(
-  z.object({ id: z.string(), options: z.object({ tags: z.array(z.string()) }) }),
+  z.object({ id: z.string(), title: z.string(), options: z.object({ tags: z.array(z.string()) }) }),
 )
 
 /** Runs a command of a checkout, and returns its output. A release that lacks the command prints nothing. */
@@ -86,8 +86,9 @@ async function jsonOf(
     const scenarios = name === 'list' ? listSchema.parse(json) : []
     lines.push(
       ...fieldsOf(json, `json ${name} `),
-      ...scenarios.flatMap(({ id, options }) => [
+      ...scenarios.flatMap(({ id, title, options }) => [
         `scenario ${id}`,
+        `title ${id} ${title}`,
         ...options.tags.map((tag) => `tag ${tag}`),
       ]),
     )
