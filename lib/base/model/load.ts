@@ -54,6 +54,9 @@ export function defineLoad<Given extends Receipt>(load: Load<Given>): Load<Given
   throw new TypeError(`A load has the functions write and find, and no ${other}.`)
 }
 
+/** Whether a value of a receipt is another spelling of this value of a column. */
+export type ColumnType = (given: unknown, stored: unknown) => boolean
+
 /** What a driver's connection lends to one operation of a team's load. */
 export interface LoadChannel {
   readonly query?: (statement: string, parameters: readonly unknown[]) => Promise<Rows<object>>
