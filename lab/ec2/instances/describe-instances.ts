@@ -3,7 +3,14 @@ import type { Ec2Context } from '../context.ts'
 import { compileFilters, type FilterTable } from '../filters.ts'
 import { pageOf, sequenceKey } from '../paging.ts'
 import { attachedTo } from '../volumes/volume.ts'
-import { filterParameters, flag, list, pagingParameters, text } from '../wire/parameters.ts'
+import {
+  filterParameters,
+  flag,
+  list,
+  pagingParameters,
+  text,
+  visibilityParameters,
+} from '../wire/parameters.ts'
 import type { XmlObject } from '../wire/xml.ts'
 import { findInstances, type Instance, INSTANCE_STATE_CODES } from './instance.ts'
 import { reservationView, stateView } from './instance-view.ts'
@@ -48,6 +55,7 @@ export const describeInstances = defineAction({
     InstanceId: list(text).optional(),
     Filter: filterParameters,
     ...pagingParameters,
+    ...visibilityParameters,
   },
   prepare({ InstanceId: ids, Filter, ...page }, context) {
     const matches = compileFilters(Filter, instanceFilters(context), ({ tags }) => tags)

@@ -2,7 +2,13 @@ import { defineAction } from '../action.ts'
 import type { Ec2Context } from '../context.ts'
 import { compileFilters, type FilterTable } from '../filters.ts'
 import { pageOf, sequenceKey } from '../paging.ts'
-import { filterParameters, list, pagingParameters, text } from '../wire/parameters.ts'
+import {
+  filterParameters,
+  list,
+  pagingParameters,
+  text,
+  visibilityParameters,
+} from '../wire/parameters.ts'
 import type { NetworkInterface } from './interface-state.ts'
 import { allInterfaces, findInterface, interfaceView } from './network-interface.ts'
 
@@ -43,6 +49,7 @@ export const describeNetworkInterfaces = defineAction({
     NetworkInterfaceId: list(text).optional(),
     Filter: filterParameters,
     ...pagingParameters,
+    ...visibilityParameters,
   },
   prepare({ NetworkInterfaceId: ids, Filter, ...page }, context) {
     const matches = compileFilters(Filter, filtersOf(context), ({ tags }) => tags)

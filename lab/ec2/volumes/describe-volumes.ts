@@ -2,7 +2,13 @@ import { defineAction } from '../action.ts'
 import { ApiError } from '../api-error.ts'
 import { compileFilters, type FilterTable } from '../filters.ts'
 import { pageOf, sequenceKey } from '../paging.ts'
-import { filterParameters, list, pagingParameters, text } from '../wire/parameters.ts'
+import {
+  filterParameters,
+  list,
+  pagingParameters,
+  text,
+  visibilityParameters,
+} from '../wire/parameters.ts'
 import type { XmlObject } from '../wire/xml.ts'
 import { modificationView } from './modify-volume.ts'
 import { attachmentOf, findVolumes, type Volume } from './volume.ts'
@@ -12,6 +18,7 @@ const parameters = {
   VolumeId: list(text).optional(),
   Filter: filterParameters,
   ...pagingParameters,
+  ...visibilityParameters,
 }
 
 const filters: FilterTable<Volume> = {

@@ -2,6 +2,7 @@ import type { EC2Client, Filter, Instance, Snapshot, Volume } from '@aws-sdk/cli
 import type { AwsAccess } from '../../base/model/target.ts'
 import { BUDGETS } from '../../base/std/budgets.ts'
 import { clientOptions, instrumented } from './client-options.ts'
+import { includeManagedResources } from './managed-resources.ts'
 import { inPortions } from './portions.ts'
 
 /** The part of EC2 that the harness's core uses; `client` and `sdk` are for everything else. */
@@ -31,6 +32,7 @@ export interface Ec2 {
 export async function connectEc2(access: AwsAccess): Promise<Ec2> {
   const sdk = await import('@aws-sdk/client-ec2')
   const client = await instrumented(new sdk.EC2Client(clientOptions(access)))
+  includeManagedResources(client)
 
   const listVolumes: Ec2['listVolumes'] = async (values, filter = 'volume-id') => {
     const volumes: Volume[] = []
