@@ -64,6 +64,7 @@ export type FindingId =
   | 'permission'
   | 'unread'
   | 'too-many-tags'
+  | 'volume-refused'
   | 'target'
   | 'manifests'
   | 'no-room'

@@ -13,11 +13,11 @@ import {
   requestSnapshot,
   volumeRequest,
 } from '../cluster/aws/copies.ts'
-import { type Ec2, isAwsError } from '../cluster/aws/ec2.ts'
+import { type Ec2, isAwsError, isAwsRefusal } from '../cluster/aws/ec2.ts'
 import { awsTags } from '../cluster/aws/tags.ts'
 import { diskOf, shapeOf } from './copy-nodes.ts'
 import { type Finding, refuse, warn } from './finding.ts'
-import { type MigrationPlan, volumesOf } from './plan.ts'
+import { type MigrationPlan, type PlannedNode, volumesOf } from './plan.ts'
 
 type Show = (state: string) => void
 
@@ -97,52 +97,84 @@ function untilEnded(
 }
 
 /**
- * Tries the tag that the copies get right before the pods start. A dry run of that call needs a
- * volume with a copy's tags, so an empty one of 1 GiB exists for some seconds.
+ * Tries to make volumes with the copies' tags and keys, and to give them the tag that the copies get
+ * right before the pods start. A dry run tests only permissions, and that of the tag needs a volume.
+ * So empty volumes of 1 GiB exist for some seconds.
  */
 export async function tryGivenMark(
   ec2: Ec2,
   plan: MigrationPlan,
   mark: string,
 ): Promise<Finding[]> {
-  const { client, sdk } = ec2
-  const [first] = plan.nodes
-  if (!first) return []
-  const { source } = first
-  const token = preparationToken(plan.token)
+  const { volumes } = await listCopies(ec2, preparationToken(plan.token))
+  const made = volumes.flatMap(({ VolumeId = '', State }) => (State === 'deleting' ? [] : VolumeId))
+  const findings: Finding[] = []
+  for (const node of volumesThatDiffer(plan)) {
+    let id: string | undefined
+    try {
+      id = await createEmpty(ec2, plan, node)
+      made.push(id)
+      findings.push(...(await tryMark(ec2, id, mark)))
+    } catch (error) {
+      findings.push(id === undefined && isAwsRefusal(error) ? refused(node, error) : untried(error))
+    }
+  }
+  for (const id of made) findings.push(...(await deleteEmpty(ec2, id)))
+  return findings
+}
+
+/** One volume for each combination of tags and key. A copy doesn't keep its original's `Name`. */
+function volumesThatDiffer(plan: MigrationPlan): PlannedNode[] {
+  const kinds = Map.groupBy(volumesOf(plan), ({ source: { tags = {}, kmsKeyId } }) => {
+    const kept = Object.entries(tags).filter(([key]) => key !== 'Name')
+    return JSON.stringify([kmsKeyId, kept.map((tag) => tag.join('=')).toSorted()])
+  })
+  return [...kinds.values()].flatMap((alike) => alike.slice(0, 1))
+}
+
+async function createEmpty(
+  { client, sdk }: Ec2,
+  plan: MigrationPlan,
+  node: PlannedNode,
+): Promise<string> {
+  const { source } = node
   const {
     Iops: _iops,
     Throughput: _throughput,
     ...request
-  } = volumeRequest(source.id, token, shapeOf(first, plan))
-  const made = (await listCopies(ec2, token)).volumes.flatMap(({ VolumeId = '', State }) =>
-    State === 'deleting' ? [] : VolumeId,
+  } = volumeRequest(source.id, preparationToken(plan.token), shapeOf(node, plan))
+  const { VolumeId = '' } = await client.send(
+    new sdk.CreateVolumeCommand({
+      ...request,
+      VolumeType: 'gp3',
+      Size: 1,
+      Encrypted: source.encrypted || undefined,
+      KmsKeyId: source.kmsKeyId,
+    }),
   )
-  const findings: Finding[] = []
-  try {
-    const { VolumeId = '' } = await client.send(
-      new sdk.CreateVolumeCommand({
-        ...request,
-        VolumeType: 'gp3',
-        Size: 1,
-        Encrypted: source.encrypted || undefined,
-        KmsKeyId: source.kmsKeyId,
-      }),
-    )
-    made.push(VolumeId)
-    await awaitVolume(ec2, VolumeId)
-    const Tags = awsTags({ [GIVEN_TAG]: mark })
-    const dryRun = new sdk.CreateTagsCommand({ Resources: [VolumeId], Tags, DryRun: true })
-    if (await isDenied(client.send(dryRun))) {
-      const text = `You may not give the copies the tag ${GIVEN_TAG}.`
-      findings.push(refuse('permission', text, 'You need all of iam-policy-migrate.json in AWS.'))
-    }
-  } catch (error) {
-    const text = `The tag ${GIVEN_TAG} was not tried, because no empty volume could be made: ${messageOf(error)}`
-    findings.push(warn('untried', text, 'Check whether the copies would fail for the same reason.'))
-  }
-  for (const id of made) findings.push(...(await deleteEmpty(ec2, id)))
-  return findings
+  return VolumeId
+}
+
+async function tryMark(ec2: Ec2, volumeId: string, mark: string): Promise<Finding[]> {
+  await awaitVolume(ec2, volumeId)
+  const Tags = awsTags({ [GIVEN_TAG]: mark })
+  const dryRun = new ec2.sdk.CreateTagsCommand({ Resources: [volumeId], Tags, DryRun: true })
+  if (!(await isDenied(ec2.client.send(dryRun)))) return []
+  const text = `You may not give the copies the tag ${GIVEN_TAG}.`
+  return [refuse('permission', text, 'You need all of iam-policy-migrate.json in AWS.')]
+}
+
+function refused({ source }: PlannedNode, error: Error): Finding {
+  return refuse(
+    'volume-refused',
+    `EC2 refused an empty gp3 volume with the tags and the key of the copy of ${source.id}, with ${error.name}: ${error.message}`,
+    'Remove the cause, or the copy would fail after the drain. A copy gets the tags of its original.',
+  )
+}
+
+function untried(error: unknown): Finding {
+  const text = `The tag ${GIVEN_TAG} was not tried, because no empty volume could be made: ${messageOf(error)}`
+  return warn('untried', text, 'Check whether the copies would fail for the same reason.')
 }
 
 async function deleteEmpty(ec2: Ec2, id: string): Promise<Finding[]> {

@@ -1,6 +1,8 @@
 import type { EC2Client, Filter, Instance, Snapshot, Volume } from '@aws-sdk/client-ec2'
 import type { AwsAccess } from '../../base/model/target.ts'
 import { BUDGETS } from '../../base/std/budgets.ts'
+import { textAt, valueAt } from '../../base/std/fields.ts'
+import { isMomentary } from '../../base/std/poll.ts'
 import { clientOptions, instrumented } from './client-options.ts'
 import { includeManagedResources } from './managed-resources.ts'
 import { inPortions } from './portions.ts'
@@ -91,4 +93,13 @@ export function queriesFor(
 /** Whether an error is AWS's answer with one of these codes. */
 export function isAwsError(error: unknown, ...codes: readonly string[]): boolean {
   return error instanceof Error && codes.includes(error.name)
+}
+
+/**
+ * Whether AWS has judged a request and turned it down, so that it would do so again. Throttling
+ * doesn't count, and neither does an answer without a code of AWS, such as a proxy's.
+ */
+export function isAwsRefusal(error: unknown): error is Error {
+  const isAboutRequest = valueAt(error, '$fault') === 'client'
+  return isAboutRequest && textAt(error, 'Code') !== undefined && !isMomentary(error)
 }

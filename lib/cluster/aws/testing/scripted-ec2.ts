@@ -5,7 +5,7 @@ import { connectEc2, type Ec2 } from '../ec2.ts'
 /** An answer of EC2: the content of its XML, or the code of an error. */
 export type Answer =
   | { readonly xml: string }
-  | { readonly error: string; readonly message?: string }
+  | { readonly error: string; readonly message?: string; readonly status?: number }
 
 /** EC2's own limit for one call. */
 const MOST_FILTER_VALUES = 200
@@ -42,11 +42,11 @@ export async function scriptedEc2(script: Script, behindMs: number): Promise<Scr
       const answers = left.get(action) ?? []
       const values = [...form.keys()].filter((key) => /^Filter\.\d+\.Value\./.test(key))
       const scripted = answers.length > 1 ? answers.shift() : answers[0]
-      const answer =
+      const answer: Answer =
         values.length > MOST_FILTER_VALUES
           ? { error: 'FilterLimitExceeded' }
           : (scripted ?? { error: 'Unscripted' })
-      response.writeHead('xml' in answer ? 200 : 400, {
+      response.writeHead('xml' in answer ? 200 : (answer.status ?? 400), {
         'content-type': 'text/xml',
         'x-amzn-requestid': `request-${calls.length}`,
       })
