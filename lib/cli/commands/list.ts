@@ -6,7 +6,7 @@ import { filterOptions } from './shared-options.ts'
 
 /** `zonefall list`. */
 export function listCommand(): Command {
-  return filterOptions(new Command('list'), 'all scenarios; with a filter or tags: full')
+  return filterOptions(new Command('list'), 'all scenarios')
     .description('list scenarios with their tier, tags and what they need')
     .addOption(
       new Option(

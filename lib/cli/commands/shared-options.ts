@@ -3,12 +3,10 @@ import { TARGETS, TIERS } from '../../base/model/choices.ts'
 import { count, list, oneOf, pattern } from '../options.ts'
 import { DEFAULT_VERSION, LAB_VERSIONS } from '../../base/model/kubernetes-version.ts'
 
-function tierOption(
-  byDefault = "your project's suites, or else smoke; with a filter: full; with only --manifests: the loss of a zone",
-): Option {
+function tierOption(byDefault = "your project's suites, or else smoke"): Option {
   return new Option(
     '--tier <tier>',
-    `how much to run: smoke, nightly (all but those that wait for long timers), full (default: ${byDefault})`,
+    `how much to run: smoke, nightly or full; nightly leaves out the longest scenarios, and a filter implies full (default: ${byDefault})`,
   ).argParser(oneOf(TIERS))
 }
 
