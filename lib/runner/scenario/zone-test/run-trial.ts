@@ -63,7 +63,7 @@ export interface SecondFailure {
 }
 
 /** Longer than the clients need to read every set once. */
-const STEADY_NS = 20e9
+const TRIAL_STEADY_NS = 20e9
 /** Enough before the fault and after the heal, when the servers have said that all is well. */
 const CALM_NS = 5e9
 /** No operation takes longer, including its way to us. */
@@ -117,7 +117,7 @@ export async function runTrial(
     const since = { fromNs: course.dark.untilNs, ...returned, isApplicationDown }
     const { untilNs } = await (hasFailed
       ? untilCalm(world, plan.others, AFTER_FAILURE_MS, since, isAnswered)
-      : untilCalm(world, plan.others, plan.limitMs + STEADY_NS / 1e6, since))
+      : untilCalm(world, plan.others, plan.limitMs + TRIAL_STEADY_NS / 1e6, since))
     await world.settle?.({ mayHaveTwoPrimaries: plan.hasOneWriter && notRejoined !== undefined })
     const stoppedNs = world.nowNs()
     await world.stop()
@@ -204,7 +204,7 @@ async function watchSecondFailure(
   const deadlineNs = fromNs + Math.min(MAX_DARK_NS, (plan.deadline?.ms ?? Infinity) * 1e6)
   let isOverdue = false
   while (!isOverdue && world.nowNs() < deadlineNs && (await failure.stuck()).length > 0) {
-    const { service } = await look(world, plan.others, { fromNs, steadyNs: STEADY_NS })
+    const { service } = await look(world, plan.others, { fromNs, steadyNs: TRIAL_STEADY_NS })
     isOverdue =
       Math.max(service.writes.outage.badMs, service.reads.outage.badMs) > plan.limitMs ||
       world.nowNs() > beganNs + DISPLACED_WITHIN_NS
@@ -229,17 +229,17 @@ async function watchDarkZone(
   const { zone, others, limitMs, holdMs, hasNoLimit, deadline } = plan
   // Answers from before the fault was seen to act prove nothing.
   const seenNs = world.nowNs()
-  let earliestNs = Math.max(seenNs + STEADY_NS, fromNs + holdMs * 1e6)
+  let earliestNs = Math.max(seenNs + TRIAL_STEADY_NS, fromNs + holdMs * 1e6)
   const isUnsettled = watchDisplaced(
     world,
-    Math.min(earliestNs + DISPLACED_WITHIN_NS, fromNs + MAX_DARK_NS - 2 * STEADY_NS),
+    Math.min(earliestNs + DISPLACED_WITHIN_NS, fromNs + MAX_DARK_NS - 2 * TRIAL_STEADY_NS),
   )
   const unavailable = await world.unavailableData()
   let [diagnosedNs, storyNs] = [seenNs, seenNs]
   for (;;) {
     const { history, service, window, application } = await look(world, others, {
       fromNs,
-      steadyNs: STEADY_NS,
+      steadyNs: TRIAL_STEADY_NS,
     })
     const { writes, reads } = service
     const { untilNs } = window
@@ -252,12 +252,13 @@ async function watchDarkZone(
       if (cutShort !== undefined) return { ...end, cutShort }
       continue
     }
-    const last = { fromNs: untilNs - STEADY_NS, untilNs }
+    const last = { fromNs: untilNs - TRIAL_STEADY_NS, untilNs }
     const isServed = isSteady(service, window) && history.missing(others, last).unreadSets === 0
     const isApplicationDown =
       application !== undefined &&
       !(application.isSteady && application.history.missing(others, last).unreadSets === 0)
-    const isLate = untilNs > Math.min(earliestNs + limitMs * 1e6 + STEADY_NS, fromNs + MAX_DARK_NS)
+    const isLate =
+      untilNs > Math.min(earliestNs + limitMs * 1e6 + TRIAL_STEADY_NS, fromNs + MAX_DARK_NS)
     const isTooLate = isLate && !(isServed && isApplicationDown)
     if (Math.max(writes.outage.badMs, reads.outage.badMs) > limitMs || isTooLate) {
       return { ...end, diagnoses: await world.diagnose() }
@@ -265,7 +266,7 @@ async function watchDarkZone(
     const isAwaited = isApplicationDown && application.badMs <= limitMs && !isLate
     if (isServed && untilNs >= earliestNs && !isAwaited) {
       if (!(await isUnsettled())) return { ...end, hasFailed: false, isApplicationDown }
-      earliestNs = world.nowNs() + STEADY_NS
+      earliestNs = world.nowNs() + TRIAL_STEADY_NS
     }
     if (cutShort !== undefined) return { ...end, cutShort }
     const isWritten = history.acknowledged.some((write) => write.dueNs > last.fromNs)
