@@ -8,7 +8,7 @@ import { program } from 'commander'
 import { $ } from 'zx'
 import { Supervision } from '../benches/supervision.ts'
 import { startThreeZoneApiServer } from '../../lib/cluster/kube/testing/api-server.ts'
-import { RELEASED, releasedLines, releases, SURFACE_FILE } from './surface.ts'
+import { historyFileOf, RELEASED, releasedLines, releases, SURFACE_FILE } from './surface.ts'
 import { declared, labCommands } from './surface/declared.ts'
 import { exportsOfPackage } from './surface/exports.ts'
 import { printedOffline, printedOnCluster, zonefall } from './surface/printed.ts'
@@ -20,13 +20,14 @@ program
   .argument('<checkout>', 'folder with the release and its node_modules')
   .option('--run <folder>', 'a run of the release on the lab, which is kept with all its files')
   .option('--history <file>', 'the file that its report --history wrote for that run')
+  .option('--name <name>', 'the name under which that run is kept', 'whole')
   .parse()
 
 const FILES = ['run.json', 'report.json', 'results.ndjson', 'journal.ndjson', 'timeline.ndjson']
 const root = resolve(program.args[0] ?? '')
 const commit = (await $({ cwd: root })`git rev-parse --short=8 HEAD`).stdout.trim()
 const recorded = join(RELEASED, releases().find((name) => commit.startsWith(name)) ?? commit)
-const given = program.opts<{ run?: string; history?: string }>()
+const given = program.opts<{ run?: string; history?: string; name: string }>()
 await using api = await startThreeZoneApiServer()
 
 // What a release wrote is never recorded again. Its surface is, when new kinds of lines are added.
@@ -38,7 +39,7 @@ if (!existsSync(join(recorded, 'finished'))) {
 if (given.run !== undefined) await recordWhole(given.run)
 if (given.history !== undefined) {
   await writeFile(
-    join(recorded, 'history.ndjson'),
+    join(recorded, historyFileOf(given.name)),
     withoutLocalPaths(await readFile(given.history, 'utf8')),
   )
 }
@@ -90,12 +91,12 @@ async function record(name: 'finished' | 'killed', filters: readonly string[]): 
 /** Keeps a run as an archive, because its histories and logs are large. */
 async function recordWhole(folder: string): Promise<void> {
   await using temp = await mkdtempDisposable(join(tmpdir(), 'zonefall-whole-'))
-  await cp(folder, join(temp.path, 'whole'), { recursive: true, dereference: true })
+  await cp(folder, join(temp.path, given.name), { recursive: true, dereference: true })
   for (const entry of await readdir(temp.path, { recursive: true, withFileTypes: true })) {
     const path = join(entry.parentPath, entry.name)
     if (entry.isFile()) await writeFile(path, withoutLocalPaths(await readFile(path, 'utf8')))
   }
-  await $`tar -czf ${join(recorded, 'whole.tar.gz')} -C ${temp.path} whole`
+  await $`tar -czf ${join(recorded, `${given.name}.tar.gz`)} -C ${temp.path} ${given.name}`
 }
 
 function withoutLocalPaths(text: string): string {

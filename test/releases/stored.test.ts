@@ -1,7 +1,7 @@
 import { globSync } from 'node:fs'
 import { cp, mkdtempDisposable, readFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
-import { dirname, join } from 'node:path'
+import { basename, dirname, join } from 'node:path'
 import { afterAll, expect, test } from 'vitest'
 import { z } from 'zod'
 import { $ } from 'zx'
@@ -17,7 +17,7 @@ import { readRun } from '../../lib/report/read-run.ts'
 import { readTimeline } from '../../lib/report/records.ts'
 import { readRunFile } from '../../lib/runner/run/run.ts'
 import { readNdjson } from '../../lib/base/std/ndjson.ts'
-import { RELEASED } from './surface.ts'
+import { historyFileOf, RELEASED } from './surface.ts'
 import { readHistory } from '../../lib/traffic/agent/remote/history-file.ts'
 import { readBasis } from '../../lib/report/history/basis.ts'
 import { addToHistory, entriesOf } from '../../lib/report/history/history-file.ts'
@@ -100,7 +100,7 @@ test('a stored trial keeps its answer, and the turns after it get a kind of skip
 })
 
 test("the clients' histories are read with all their operations", async () => {
-  const files = stored('*/whole/history/**/*.ndjson').map((file) => join(unpacked.path, file))
+  const files = stored('*/*/history/**/*.ndjson').map((file) => join(unpacked.path, file))
   expect(files.length).toBeGreaterThanOrEqual(3)
   const found: unknown = expect.any(Array)
   for (const file of files) {
@@ -111,21 +111,47 @@ test("the clients' histories are read with all their operations", async () => {
   }
 })
 
-test.for(stored('*/history.ndjson'))(
-  '%s opens whole, and a later run is compared with each figure',
-  async (file) => {
-    const path = join(unpacked.path, file)
-    const history = await addToHistory(path, [])
+/** The history of an archived run, and that run again as if today's code had made it on a later night. */
+async function nightsOf(run: string) {
+  const dir = join(unpacked.path, run)
+  const path = join(dirname(dir), historyFileOf(basename(dir)))
+  const { summary } = await readRun(dir)
+  const later = { ...summary, runId: 'later', startedAt: '2100-01-01T00:00:00.000Z' }
+  const tonight = entriesOf(later, await readBasis(dir, summary))
+  return { path, history: await addToHistory(path, []), tonight }
+}
+
+test.for(stored('*/*.tar.gz').map((archive) => archive.replace('.tar.gz', '')))(
+  'the history of %s opens whole, and a later run is compared with each figure',
+  async (run) => {
+    const { path, history, tonight } = await nightsOf(run)
     expect(history).toMatchObject({ entries: linesIn(path), damaged: [] })
 
-    const dir = join(dirname(path), 'whole')
-    const { summary } = await readRun(dir)
-    const later = { ...summary, runId: 'later', startedAt: '2100-01-01T00:00:00.000Z' }
-    const { subjects } = trendOf(entriesOf(later, await readBasis(dir, summary)), history.entries)
-    const series = subjects.flatMap((subject) => subject.series)
+    const series = trendOf(tonight, history.entries).subjects.flatMap((subject) => subject.series)
     expect(series.length).toBeGreaterThan(0)
     expect(series.map(({ values }) => values)).toEqual(
       series.map(({ now }) => [now.value, now.value]),
     )
+  },
+)
+
+test.for(stored('*/under-load'))(
+  'each figure in the history of %s still counts, so a worse night fails the gate',
+  async (run) => {
+    const { history, tonight } = await nightsOf(run)
+    const released = history.entries.flatMap(({ figures }) => figures)
+    expect(released.filter(({ wasHeld }) => wasHeld).length).toBeGreaterThan(5)
+    const worse = tonight.map((entry) => ({
+      ...entry,
+      figures: entry.figures.map((figure) => ({
+        ...figure,
+        value: figure.value + 600_000,
+        ...(figure.ownMs !== undefined && { ownMs: figure.ownMs + 600_000 }),
+      })),
+    }))
+    const worseIn = (night: typeof tonight): string[] =>
+      trendOf(night, history.entries).subjects.flatMap((subject) => subject.worse)
+    expect(worseIn(tonight)).toEqual([])
+    expect(worseIn(worse)).toHaveLength(released.length)
   },
 )

@@ -7,6 +7,11 @@ export const RELEASED = join(import.meta.dirname, 'released')
 /** What all releases offer to people and programs, one line each. The files in surface/ find the lines. */
 export const SURFACE_FILE = join(RELEASED, 'surface.txt')
 
+/** The history that a release wrote for the run in the archive of this name. */
+export function historyFileOf(run: string): string {
+  return run === 'whole' ? 'history.ndjson' : `history-${run}.ndjson`
+}
+
 export function releases(): string[] {
   return readdirSync(RELEASED).filter((name) => !name.endsWith('.txt'))
 }
