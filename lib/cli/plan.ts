@@ -123,7 +123,9 @@ function zoneTestText(
       : outageLimitMs < LONG_OUTAGE_MS
         ? "  As with --quick, no outage lasts past Kubernetes' evictions where the limit above applies."
         : "  One outage lasts past Kubernetes' evictions, about six minutes, unless run gets --quick.",
-    ...(hold ? [`  Each fault lasts at least the ${formatDuration(hold)} of --hold.`] : []),
+    ...(hold
+      ? [`  Each fault of these trials lasts at least the ${formatDuration(hold)} of --hold.`]
+      : []),
     '  It stops at the first failure, unless run gets --keep-going.',
     '',
   ]
@@ -225,16 +227,29 @@ function callsText({ calls }: Plan): string[] {
   })
 }
 
-function timeAndCost(plan: Plan, { timeLimit = Infinity }: TextFlags): string[] {
+const LIMITS_OF_HOLD = [
+  '  That is if --hold applies to each scenario. It prolongs only the faults that a body leaves for underLoad to heal,',
+  '  and no deletion, kill, reboot or termination. A result says if it had no effect.',
+]
+
+function timeAndCost(plan: Plan, { timeLimit = Infinity, hold }: TextFlags): string[] {
   const { scenarios, typicalSeconds, withoutTypicalSeconds } = plan
   const others = withoutTypicalSeconds === 1 ? '1 scenario' : `${withoutTypicalSeconds} scenarios`
   const unknown = withoutTypicalSeconds > 0 ? `, plus ${others} of unknown duration` : ''
   const skipped = scenarios.filter(({ skippedBecause }) => skippedBecause !== null).length
+  // Only a run shows what a body does with its faults.
+  const mayIgnoreHold =
+    hold !== undefined &&
+    scenarios.some(
+      ({ options, skippedBecause }) =>
+        !options.eachZone && options.faults?.length && skippedBecause === null,
+    )
   return [
     `${scenarios.length} ${scenarios.length === 1 ? 'scenario' : 'scenarios'}${skipped > 0 ? `, ${skipped} of them skipped` : ''}; ` +
       (withoutTypicalSeconds > 0 && withoutTypicalSeconds === scenarios.length - skipped
         ? 'the duration is unknown.'
-        : `about ${Math.ceil(typicalSeconds / 60)} min on the lab${unknown}.`),
+        : `${mayIgnoreHold ? 'up to' : 'about'} ${Math.ceil(typicalSeconds / 60)} min on the lab${unknown}.`),
+    ...(mayIgnoreHold ? LIMITS_OF_HOLD : []),
     ...(timeLimit < typicalSeconds * 1000
       ? [
           `The time limit of ${formatDuration(timeLimit)} would stop the run early. Raise it, or go on with run --resume.`,

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import type { ScenarioResult } from '../base/model/scenario.ts'
+import { HOLD_EVIDENCE, type ScenarioResult } from '../base/model/scenario.ts'
 import { closingViews } from './closing-views.ts'
 import { faultNumbers } from './fault-numbers.ts'
 import { toHtml } from './html.ts'
@@ -121,6 +121,15 @@ test('the table says once that the lab has lowered the rate', () => {
   const rate = { check: 'the rate of the clients', verdict: 'true', summary: 'It was 5.' } as const
   const [view] = closingViews({ ...summary, results: [{ ...outage, evidence: [rate, rate] }] })
   expect(view?.text).toMatch(/other zones\. It was 5\.$/)
+})
+
+test.for([1, 13])('all reports of %i passes say that --hold had no effect', (length) => {
+  const item = { check: HOLD_EVIDENCE, verdict: 'true', summary: 'It was ignored.' } as const
+  const results = Array.from({ length }, () => ({ ...outage, evidence: [item] }))
+  const run = { ...summary, results }
+  const terminal = summaryLines(run, '', { color: false, columns: undefined }).join(' ')
+  for (const report of [toMarkdown(run), toHtml(run, []), terminal])
+    expect(report).toMatch(/hold has not prolonged.*db\/outage.*It was ignored/s)
 })
 
 test.for([1, 13])(

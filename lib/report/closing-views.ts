@@ -1,4 +1,4 @@
-import { RATE_EVIDENCE, type ScenarioResult } from '../base/model/scenario.ts'
+import { HOLD_EVIDENCE, RATE_EVIDENCE, type ScenarioResult } from '../base/model/scenario.ts'
 import type { RunSummary } from '../base/model/summary.ts'
 import { formatDuration } from '../base/std/text.ts'
 import { DOWNTIME_COLUMNS, downtimeText } from '../base/wording/outage-text.ts'
@@ -11,26 +11,42 @@ import { firstFew } from '../base/std/list-of.ts'
 /** A longer table would push the failures out of the terminal. `report.json` has all rows. */
 const MOST_ROWS = 12
 
-/** The table of the faults that are in no answer, unless it is too long, and the risks that they left untested. */
+/** The table of the faults that are in no answer, unless it is too long, and what they left untested. */
 export function closingViews(summary: RunSummary): AnswerView[] {
   const rows = faultSummary(summary.results)
   const isShown = rows.length > 0 && rows.length <= MOST_ROWS
   const rate = summary.results
     .flatMap(({ evidence }) => evidence)
     .find(({ check }) => check === RATE_EVIDENCE)
-  const untested = untestedItems(summary.results)
-  if (!isShown && untested.length === 0) return []
+  const untested = [
+    {
+      title: 'Faults that --hold has not prolonged',
+      items: itemsOf(summary.results, ({ evidence }) =>
+        evidence.flatMap((one) => (one.check === HOLD_EVIDENCE ? one.summary : [])),
+      ),
+    },
+    {
+      title: 'High risks that these passes have not tested',
+      items: itemsOf(summary.results, ({ untestedRisks = [] }) =>
+        untestedRisks.map(({ id, reason }) => `${reason} (${id})`),
+      ),
+    },
+  ]
   const view = faultsView(rows, rate?.summary)
-  const findings = [
-    ...(isShown ? view.findings : []),
-    { title: 'High risks that these passes have not tested', items: untested },
-  ].filter(({ items }) => items.length > 0)
+  const findings = [...(isShown ? view.findings : []), ...untested].filter(
+    ({ items }) => items.length > 0,
+  )
+  if (!isShown && findings.length === 0) return []
   return [{ ...view, findings, ...(!isShown && { rows: [] }) }]
 }
 
-function untestedItems(results: readonly ScenarioResult[]): { text: string }[] {
-  const all = results.flatMap(({ id: scenario, untestedRisks = [] }) =>
-    untestedRisks.map(({ id, reason }) => ({ scenario, text: `${reason} (${id})` })),
+/** Each text once, after the scenarios that have it. */
+function itemsOf(
+  results: readonly ScenarioResult[],
+  textsOf: (result: ScenarioResult) => readonly string[],
+): { text: string }[] {
+  const all = results.flatMap((result) =>
+    textsOf(result).map((text) => ({ scenario: result.id, text })),
   )
   return [...Map.groupBy(all, ({ text }) => text)].map(([text, same]) => ({
     text: `${firstFew(

@@ -18,8 +18,15 @@ test.for(['etcd', 'valkey'])('a plan for %s has the risks of no other', SLOW, as
 
 test('a plan says how long --hold makes the outages of --quick', SLOW, async () => {
   const text = await plan('-f', 'manifests/etcd', '--quick', '--hold', '10m')
-  expect(text).toContain('Each fault lasts at least the 10 min 00 s of --hold.')
-  expect(text).not.toContain('no outage is long')
+  expect(text).toContain('Each fault of these trials lasts at least the 10 min 00 s of --hold.')
+  expect(text).not.toMatch(/no outage is long|up to \d+ min/)
+})
+
+test('a plan promises no hold of a fault that a body may heal by itself', SLOW, async () => {
+  expect(await plan('cassandra/cordon', '--hold', '10m')).toMatch(
+    /up to 14 min on the lab\.\n.*only the faults that a body leaves for underLoad/,
+  )
+  expect(await plan('cassandra/cordon')).toMatch(/about 4 min on the lab\.\nCost/)
 })
 
 test('a plan says if the time limit is shorter than the run', SLOW, async () => {

@@ -1,13 +1,14 @@
 import { NO_RECORD, type OperationRecord } from '../../lib/base/model/operation.ts'
 import { ClientsExpectations } from '../../lib/runner/scenario/clients/clients-expectations.ts'
-import type {
-  LoadParams,
-  UnderLoadOptions,
-} from '../../lib/runner/scenario/clients/clients-options.ts'
+import type { LoadParams } from '../../lib/runner/scenario/clients/clients-options.ts'
 import { untilSteady } from '../../lib/runner/scenario/clients/clients-waits.ts'
 import type { Clients } from '../../lib/runner/scenario/clients/clients.ts'
 import { phasesOf } from '../../lib/runner/scenario/clients/phases.ts'
-import { type LoadBody, underLoad } from '../../lib/runner/scenario/clients/under-load.ts'
+import {
+  type LoadBody,
+  underLoad,
+  type UnderLoadOptions,
+} from '../../lib/runner/scenario/clients/under-load.ts'
 import { found, record } from '../../lib/verdict/checkers/testing/records.ts'
 import { TrialHistory } from '../../lib/verdict/trial/trial-history.ts'
 import { standIn } from './made-up-cluster.ts'

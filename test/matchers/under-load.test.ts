@@ -234,3 +234,26 @@ test.for<[FaultName, during: string, healed: string, throughout: string]>([
   })
   expect(seen.map(String)).toEqual([...wanted, 'a,b'])
 })
+
+test('afterHeal runs after the hold and the heal, with running clients', async () => {
+  let seen: unknown
+  const { told, lasted } = await playLoad({
+    afterHeal: async ({ context, isRunning }) => {
+      seen = [isRunning, context.faultState.caused[0]?.state]
+    },
+  })
+  expect([told, lasted, seen]).toEqual(['pass', [60], [true, 'healed']])
+})
+
+test.for(['cordon-zone', 'delete-pod'] as const)(
+  'a check in afterHeal that ends the load cuts nothing short: %s',
+  async (fault) => {
+    const given: Case = { fault, isDown: (age) => age < 3, judge: durable }
+    const plain = await playLoad(given)
+    const ended = await playLoad({ ...given, afterHeal: (clients) => clients.stop() })
+    expect([ended.told, ended.ranFor]).toEqual(['pass', plain.ranFor])
+    expect(ended.stage.events.filter(({ kind }) => kind === 'database.up')).toHaveLength(
+      plain.stage.events.filter(({ kind }) => kind === 'database.up').length,
+    )
+  },
+)

@@ -106,6 +106,8 @@ function isOfFault(event: LoggedEvent, injected: LoggedEvent): boolean {
 export const HELD = 'clients.held'
 
 const holdSchema = z.object({
+  /** The part of the hold in which it only waited for its end. Absent before 0.8.0. */
+  waitedMs: z.number().exactOptional(),
   /** The time that the hold has added, on the run's clock. */
   fromMs: z.number(),
   untilMs: z.number(),

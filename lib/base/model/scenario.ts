@@ -268,3 +268,6 @@ export const DOWNTIME_METHOD = 1
 
 /** The name of the evidence which says that the lab has lowered the clients' rate. */
 export const RATE_EVIDENCE = 'the rate of the clients'
+
+/** The `check` of the evidence that says why `--hold` has not prolonged a fault. */
+export const HOLD_EVIDENCE = 'the effect of --hold'

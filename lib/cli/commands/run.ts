@@ -130,7 +130,7 @@ function databaseOptions(command: Command): Command {
   for (const { flag } of OPTIONAL_KINDS) command.option(flag.name, flag.help)
   return command.option(
     '--hold <time>',
-    'hold the faults of trials and underLoad: 90s, 15m at most',
+    'how long trials and underLoad keep a fault, such as 5m (at most 15m)',
     holdTime,
   )
 }

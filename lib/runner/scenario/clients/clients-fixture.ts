@@ -1,9 +1,14 @@
 import { z } from 'zod'
 import { withOptions } from '../../../base/model/call-options.ts'
 import type { ScenarioContext } from '../context.ts'
-import { type LoadParams, UNDER_LOAD_OPTIONS, type UnderLoadOptions } from './clients-options.ts'
+import type { LoadParams } from './clients-options.ts'
 import type { Clients } from './clients.ts'
-import { type LoadBody, underLoad } from './under-load.ts'
+import {
+  type LoadBody,
+  UNDER_LOAD_OPTIONS,
+  underLoad,
+  type UnderLoadOptions,
+} from './under-load.ts'
 
 const bodySchema = z.custom(
   (value) => typeof value === 'function',

@@ -85,7 +85,7 @@ export const TIMEOUT_OPTIONS = {
 }
 export type TimeoutOptions = OptionsOf<typeof TIMEOUT_OPTIONS>
 
-export const UNDER_LOAD_OPTIONS = {
+export const HOLD_OPTIONS = {
   /** Says that the `writes`, the `reads` or both (`true`) may be down until the heal. */
   downUntilHeal,
   /** How long the faults last that the body leaves open. Default: 60, or longer if a probe needs that. */
@@ -97,7 +97,6 @@ export const UNDER_LOAD_OPTIONS = {
   /** Limits each wait for steady service; default 160. */
   waitSeconds: secondsSchema.optional(),
 }
-export type UnderLoadOptions = OptionsOf<typeof UNDER_LOAD_OPTIONS>
 
 const IN_PHASE = {
   phase: z.enum(PHASE_NAMES),

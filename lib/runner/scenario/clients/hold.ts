@@ -26,6 +26,8 @@ export interface HoldTime {
 export interface Held {
   readonly fromMs: number
   readonly untilMs: number
+  /** The part of that time that a shorter hold would have saved. */
+  readonly waitedMs: number
   readonly isSteady: boolean
 }
 
@@ -89,12 +91,13 @@ export async function hold(
   const endMs = allowedEndMs(clients, time)
   const text = `watch the clients until ${formatDuration(endMs - lastSeenMs(clients))} after the fault took effect`
   const hasHadItsWait = !wasSteady && timeline.nowMs() >= endMs
+  const waitedMs = Math.max(0, endMs - timeline.nowMs())
   // A scenario's own time limit doesn't know of the hold.
   const isSteady = await offTheClock(async () => {
     await timeline.span('step', { text }, () => waitUntil(clients, endMs))
     return !hasHadItsWait && steadyUnderFaults(clients, patience, true)
   })
-  return { fromMs, untilMs: timeline.nowMs(), isSteady }
+  return { fromMs, untilMs: timeline.nowMs(), waitedMs, isSteady }
 }
 
 /** Shortens a hold that would outlast the limit of a fault. A scenario that has asked for more is unknown. */

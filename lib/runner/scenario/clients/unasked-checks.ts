@@ -80,12 +80,12 @@ function refuseLateHarm(clients: CheckedClients, notes: LoadNotes): void {
 export function tellHold(
   clients: CheckedClients,
   notes: LoadNotes,
-  { fromMs, untilMs }: Held,
+  { fromMs, untilMs, waitedMs }: Held,
 ): void {
   const expected = expectedOutages(clients, notes).flatMap(({ zones, of }) =>
     zones.flatMap((zone) => (of ? [of] : GROUPS).map((kind) => ({ zone, kind }))),
   )
-  const data: Hold = { fromMs, untilMs, expected }
+  const data: Hold = { fromMs, untilMs, waitedMs, expected }
   clients.context.run.timeline.emit({ kind: HELD, subject: 'clients', data })
 }
 

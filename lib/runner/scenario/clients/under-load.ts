@@ -1,5 +1,6 @@
+import { z } from 'zod'
 import { lastsUntilHealed } from '../../../base/model/built-in-faults.ts'
-import { givenMs } from '../../../base/model/call-options.ts'
+import { givenMs, type OptionsOf } from '../../../base/model/call-options.ts'
 import { AvailabilityError } from '../../../base/model/errors.ts'
 import { timeLimitMs } from '../../worker/assertions/time-limit.ts'
 import { watchCalls } from '../../worker/stray-calls.ts'
@@ -8,7 +9,7 @@ import type { ScenarioContext } from '../context.ts'
 import type { FaultRecord } from '../faults/fault-record.ts'
 import { awaitHealthy } from '../queries/database-expectations.ts'
 import type { LoadNotes } from './checked-clients.ts'
-import type { LoadParams, UnderLoadOptions } from './clients-options.ts'
+import { HOLD_OPTIONS, type LoadParams } from './clients-options.ts'
 import type { Clients } from './clients.ts'
 import { chooseHoldTime, hold, type HoldTime, steadyUnderFaults, timeAfterReturn } from './hold.ts'
 import { sparedZones } from './spared-zones.ts'
@@ -16,6 +17,15 @@ import { checkUnasked, tellHold } from './unasked-checks.ts'
 
 /** Injects faults. It may check and heal them too. */
 export type LoadBody = (clients: Clients) => Promise<unknown>
+
+export const UNDER_LOAD_OPTIONS = {
+  ...HOLD_OPTIONS,
+  /** Runs right after the heal, and gets the running clients. Use it for an operator's steps, or for `toBeOnEveryReplica`. */
+  afterHeal: z
+    .custom<LoadBody>((value) => typeof value === 'function', 'expected a function')
+    .optional(),
+}
+export type UnderLoadOptions = OptionsOf<typeof UNDER_LOAD_OPTIONS>
 
 interface Fixture<Options> {
   readonly context: ScenarioContext
@@ -47,14 +57,16 @@ class Load {
   readonly #clients: Clients
   readonly #time: HoldTime
   readonly #notes: LoadNotes
+  readonly #afterHeal: LoadBody | undefined
 
   constructor(
     clients: Clients,
     time: HoldTime,
-    { downUntilHeal = false, waitSeconds }: UnderLoadOptions,
+    { downUntilHeal = false, waitSeconds, afterHeal }: UnderLoadOptions,
   ) {
     this.#clients = clients
     this.#time = time
+    this.#afterHeal = afterHeal
     const waitMs = timeLimitMs('waitSeconds', waitSeconds, 'clientsSteady')
     this.#notes = { downUntilHeal, waitMs, claims: [] }
     clients.notes = this.#notes
@@ -63,13 +75,11 @@ class Load {
   async run(body: LoadBody): Promise<void> {
     const [clients, notes] = [this.#clients, this.#notes]
     const { control } = clients.context
-    const timeoutSeconds = notes.waitMs / 1000
     await clients.start()
-    await clients.untilSteady({ timeoutSeconds })
-    const wrong = await this.#holdAndHeal(leftOpen(await this.#faultsOf(body)))
-    const zones = sparedZones(clients, 'now')
-    // The check of the replicas ends the load.
-    if (clients.isRunning && zones.length > 0) await clients.untilSteady({ zones, timeoutSeconds })
+    await clients.untilSteady({ timeoutSeconds: notes.waitMs / 1000 })
+    const faults = leftOpen(await this.#faultsOf(body))
+    await this.#holdAndHeal(faults)
+    const wrong = await this.#recover(faults)
     await clients.stop()
     control.beforeVerdict?.(() => checkUnasked(clients, notes))
     // Only a failure is evidence, so that a scenario without a matcher doesn't pass.
@@ -87,30 +97,62 @@ class Load {
       beforeHeal: () => Promise.all([outer?.beforeHeal(), this.#steady()]),
     }
     this.#notes.beforeEnd = async () => {
-      if (leftOpen(caused.slice(length)).length > 0) await this.#hold()
+      const open = leftOpen(caused.slice(length))
+      this.#markHeld(open)
+      if (open.length > 0) await this.#hold()
     }
     try {
       await body(this.#clients)
     } finally {
       faultState.load = outer
       delete this.#notes.beforeEnd
+      this.#markHeld(leftOpen(caused.slice(length)))
+      for (const fault of caused.slice(length)) fault.holding ??= 'healed-by-body'
     }
     return caused.slice(length)
   }
 
-  /** @returns what is wrong with the database afterwards */
-  async #holdAndHeal(faults: readonly FaultRecord[]): Promise<readonly string[]> {
-    const canBeHeld = faults.some(({ name }) => lastsUntilHealed(name))
+  #markHeld(faults: readonly FaultRecord[]): void {
+    const { isRunning, context } = this.#clients
+    const held = this.#time.ms > (context.run.options.holdMs ?? Infinity) ? 'held-longer' : 'held'
+    for (const fault of faults) fault.holding ??= isRunning ? held : 'no-clients'
+  }
+
+  async #holdAndHeal(faults: readonly FaultRecord[]): Promise<void> {
     const due = faults.filter(({ awaitsHeal }) => awaitsHeal).toReversed()
     for (const [at, fault] of due.entries()) {
-      await (canBeHeld && at === 0 ? this.#hold() : this.#steady())
+      await (canBeHeld(faults) && at === 0 ? this.#hold() : this.#steady())
       await fault.seen?.handle.heal()
     }
-    const wrong = await this.#healthProblems()
-    if (canBeHeld || faults.length === 0 || wrong.length > 0) return wrong
+  }
+
+  /**
+   * Runs `afterHeal`, and lets the database settle. If a check in `afterHeal` ends the load, it waits for that.
+   *
+   * @returns what is wrong with the database
+   */
+  async #recover(faults: readonly FaultRecord[]): Promise<readonly string[]> {
+    let settled: Promise<readonly string[]> | undefined
+    const settle = (): Promise<readonly string[]> => (settled ??= this.#settle(faults))
+    this.#notes.beforeEnd = async () => void (await settle())
+    await this.#afterHeal?.(this.#clients)
+    return settle()
+  }
+
+  /** Waits until the database is healthy, and its service steady. */
+  async #settle(faults: readonly FaultRecord[]): Promise<readonly string[]> {
+    const clients = this.#clients
+    let wrong = await this.#healthProblems()
     // Nothing can prolong a kill or a termination, but its harm may come just as late.
-    await this.#hold(timeAfterReturn(this.#clients, this.#time))
-    return this.#healthProblems()
+    if (faults.length > 0 && !canBeHeld(faults) && wrong.length === 0) {
+      await this.#hold(timeAfterReturn(clients, this.#time))
+      wrong = await this.#healthProblems()
+    }
+    const zones = sparedZones(clients, 'now')
+    // The body may have ended the load.
+    if (clients.isRunning && zones.length > 0)
+      await clients.untilSteady({ zones, timeoutSeconds: this.#notes.waitMs / 1000 })
+    return wrong
   }
 
   async #steady(): Promise<void> {
@@ -134,6 +176,10 @@ class Load {
     const text = 'wait until the database is healthy again'
     return (await context.run.timeline.span('step', { text }, () => awaitHealthy(context))).wrong
   }
+}
+
+function canBeHeld(faults: readonly FaultRecord[]): boolean {
+  return faults.some(({ name }) => lastsUntilHealed(name))
 }
 
 /** The faults whose end the body has left to us. A deletion ends with the next heal. */

@@ -9,6 +9,7 @@ import { EarlyEnd } from './early-end.ts'
 import { Guards } from './guards.ts'
 import { refuseBound } from '../pods/pod-pending.ts'
 import { HarmWatch } from './harm-watch.ts'
+import { tellHoldEffect } from './hold-effect.ts'
 import { keepZoneClosed } from './keep-zone-closed.ts'
 import { undoAtEnd } from './undo-at-end.ts'
 import { printAs } from '../../worker/details/printed-form.ts'
@@ -66,6 +67,7 @@ export async function causeFault<Params, Plan extends FaultPlan, Effect extends 
     const endedEarly = howEndedEarly(faultState.caused)
     if (endedEarly !== undefined) throw new InconclusiveError(endedEarly)
     record = new FaultRecord({ id, fault, plan, limit: guards.outage.limit, timeline })
+    if (faultState.caused.length === 0) context.atEnd(async () => tellHoldEffect(context))
     faultState.caused.push(record)
     await closeSessions(context, plan)
     noteSeen = context.control.fault?.(title)

@@ -10,6 +10,9 @@ import type { LastingWatch } from './lasting-watch.ts'
 /** `underLoad` and a trial heal as the scenario. The clean-up heals what is left at its end. */
 export type Healer = 'scenario' | 'guard' | 'clean-up'
 
+/** What `underLoad` has made of a fault of its body. `held-longer` means longer than `--hold`. */
+export type Holding = 'held' | 'held-longer' | 'healed-by-body' | 'no-clients'
+
 /** What a fault has once it was seen to take effect. */
 interface Seen {
   /** What the scenario gets. */
@@ -43,6 +46,8 @@ export class FaultRecord {
   seen: Seen | undefined
   /** Who has begun its heal. */
   healer: Healer | undefined
+  /** Set by `underLoad`. */
+  holding: Holding | undefined
   readonly #timeline: Timeline
 
   constructor({ id, fault, plan, limit, timeline }: Injection) {

@@ -7,6 +7,8 @@ export interface FaultState {
   readonly caused: FaultRecord[]
   /** Set while the body of `underLoad` runs. A fault's own timers must allow for its hold. */
   load?: { readonly holdMs: number; beforeHeal(): Promise<unknown> } | undefined
+  /** Set by a trial, which follows `--hold` by its own rules. */
+  hasTrial?: true
   /** The watch of the latest fault that could harm a running database. */
   harmWatch:
     | { readonly harm: Cause | undefined; readonly volumes: readonly VolumeSeries[] }

@@ -138,6 +138,7 @@ export abstract class ZoneTestFixture extends ClientsFixture<DatabaseOptions> {
     }
     control.risks?.(before.risks)
     const trial = { context, database: this.#database, plan, isLong: longMs > 0, review, before }
+    context.faultState.hasTrial = true
     const { record, thrown } = await recordTrial(trial, (soFar) => {
       const { test } = evaluateTrial(soFar)
       if (test.trial.survived === false) control.zoneTest(test)
