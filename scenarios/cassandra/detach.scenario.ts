@@ -21,29 +21,27 @@ for (const { name, force, how } of [
     async ({ zones, cassandra, faults, expect }) => {
       const regions = await cassandra.writeAwsRegions({ consistency: 'QUORUM' })
       const victim = await cassandra.pod(1)
-      const others = zones.filter(({ name }) => name !== victim.zone)
       await victim.watch()
-      const clients = await cassandra.clientsInEveryZone({ workload: 'set' })
-      await clients.start()
-      await clients.untilServed({ operations: 100 })
-
-      const detached = await faults.detachVolume(victim, { force })
-      const isBusy = detached.observation.data['attachment'] === 'busy'
-      if (isBusy) await clients.untilServed({ operations: 50 })
-      const torn = isBusy ? await faults.detachVolume(victim, { force: true }) : detached
-      await expect(regions).toReadBack({ consistency: 'QUORUM' })
-      await clients.untilServed({ operations: 200, zones: others })
-      await clients.untilSteady({ zones: others })
-
-      await torn.heal()
-      if (isBusy) await detached.heal()
-      await expect(victim).toReturn({ sameName: true, sameVolume: true, sameHostId: true })
-      await expect(cassandra).toBeUpAndNormal()
-      await cassandra.repair(victim)
-      await clients.untilSteady({ zones: others })
-      await clients.stop()
+      const clients = await cassandra.underLoad(
+        async (running) => {
+          const { observation } = await faults.detachVolume(victim, { force })
+          if (observation.data['attachment'] === 'busy') {
+            await running.untilServed({ operations: 50 })
+            await faults.detachVolume(victim, { force: true })
+          }
+          await expect(regions).toReadBack({ consistency: 'QUORUM' })
+        },
+        {
+          afterHeal: async () => {
+            await expect(victim).toReturn({ sameName: true, sameVolume: true, sameHostId: true })
+            await expect(cassandra).toBeUpAndNormal()
+            // The replica loses writes that it had acknowledged but not synced, so an operator repairs it.
+            await cassandra.repair(victim)
+          },
+        },
+      )
       await expect(clients).toHaveLostNothing()
-      await expect(clients).toHaveBeenAvailableIn(others)
+      await expect(clients).toHaveBeenAvailable()
       await expect(regions).toHaveAReplicaInEachOf(zones)
     },
   )

@@ -42,49 +42,86 @@ scenario(
   },
 )
 
-/**
- * All three pods go through the same; only the first stays Pending for as long as in the tutorial.
- */
-const RETURNS = [
-  { name: 'cordon', ordinal: 0, tier: 'smoke', hold: {}, typicalSeconds: 130 },
-  { name: 'cordon-1', ordinal: 1, tier: 'nightly', hold: { holdSeconds: 5 }, typicalSeconds: 75 },
-  { name: 'cordon-2', ordinal: 2, tier: 'nightly', hold: { holdSeconds: 5 }, typicalSeconds: 75 },
-] as const
+const HONG_KONG = { regioncode: 'ap-east-1', city: 'Hong Kong', country: 'China' }
 
-for (const { name, ordinal, tier, hold, typicalSeconds } of RETURNS) {
+scenario(
+  'cordon',
+  {
+    title:
+      'cassandra-0 stays Pending while its zone is cordoned, then returns with its volume and data',
+    tags: ['cassandra', 'seed', 'identity'],
+    tier: 'smoke',
+    needs,
+    faults: ['cordon-zone', 'delete-pod'],
+    typicalSeconds: 130,
+  },
+  async ({ zones, cassandra, faults, expect }) => {
+    const regions = await cassandra.writeAwsRegions({ consistency: 'QUORUM' })
+    await expect(regions).toReadBack({ consistency: 'QUORUM' })
+    const replicas = await regions.replicas()
+    const victim = await cassandra.pod(0)
+    const clients = await cassandra.underLoad(async () => {
+      const outage = await faults.cordonZone(victim.zone)
+      await victim.delete()
+      await expect(victim).toStayPending({
+        reasons: outage.expectedReasons,
+        meanwhile: () => expect(cassandra).toSeeDown(victim),
+      })
+      await expect(regions).toReadBack({ consistency: 'QUORUM' })
+      await expect(regions).toBeRefusedAt('ALL')
+      const later = await cassandra.write([HONG_KONG], { consistency: 'QUORUM' })
+      await expect(later).toReadBack({ consistency: 'QUORUM' })
+
+      await outage.heal()
+      await expect(victim).toReturn({
+        sameName: true,
+        sameVolume: true,
+        sameHostId: true,
+        newAddress: true,
+      })
+      await expect(cassandra).toBeUpAndNormal()
+      await expect(later).toBeOnEveryReplica()
+    })
+    await expect(victim).toBeKnownByName()
+    await expect(regions).toHaveTheReplicas(replicas)
+    await expect(regions).toHaveAReplicaInEachOf(zones)
+    await expect(regions).toReadBack({ consistency: 'QUORUM' })
+    await expect(clients).toHaveLostNothing()
+    await expect(clients).toHaveBeenAvailable()
+    await expect(cassandra).toKeepItsKeyspacesWithout(victim)
+  },
+)
+
+// The other pods go through the same, but stay Pending only briefly.
+for (const ordinal of [1, 2]) {
   scenario(
-    name,
+    `cordon-${ordinal}`,
     {
       title: `cassandra-${ordinal} stays Pending while its zone is cordoned, then returns with its volume and data`,
       tags: ['cassandra', 'seed', 'identity'],
-      tier,
+      tier: 'nightly',
       needs,
       faults: ['cordon-zone', 'delete-pod'],
-      typicalSeconds,
+      typicalSeconds: 75,
     },
     async ({ zones, cassandra, faults, expect }) => {
       const regions = await cassandra.writeAwsRegions({ consistency: 'QUORUM' })
       await expect(regions).toReadBack({ consistency: 'QUORUM' })
       const replicas = await regions.replicas()
       const victim = await cassandra.pod(ordinal)
-      let later = regions
       const clients = await cassandra.underLoad(async () => {
         const outage = await faults.cordonZone(victim.zone)
         await victim.delete()
         await expect(victim).toStayPending({
-          ...hold,
           reasons: outage.expectedReasons,
-          meanwhile: async () => {
-            await expect(cassandra).toSeeDown(victim)
-            await expect(regions).toReadBack({ consistency: 'QUORUM' })
-            later = await cassandra.write(
-              [{ regioncode: 'ap-east-1', city: 'Hong Kong', country: 'China' }],
-              { consistency: 'QUORUM' },
-            )
-            await expect(later).toReadBack({ consistency: 'QUORUM' })
-            await expect(regions).toBeRefusedAt('ALL')
-          },
+          holdSeconds: 5,
+          meanwhile: () => expect(cassandra).toSeeDown(victim),
         })
+        await expect(regions).toReadBack({ consistency: 'QUORUM' })
+        await expect(regions).toBeRefusedAt('ALL')
+        const later = await cassandra.write([HONG_KONG], { consistency: 'QUORUM' })
+        await expect(later).toReadBack({ consistency: 'QUORUM' })
+
         await outage.heal()
         await expect(victim).toReturn({
           sameName: true,
@@ -92,10 +129,10 @@ for (const { name, ordinal, tier, hold, typicalSeconds } of RETURNS) {
           sameHostId: true,
           newAddress: true,
         })
+        await expect(cassandra).toBeUpAndNormal()
+        await expect(later).toBeOnEveryReplica()
       })
-      await expect(cassandra).toBeUpAndNormal()
       await expect(victim).toBeKnownByName()
-      await expect(later).toBeOnEveryReplica()
       await expect(regions).toHaveTheReplicas(replicas)
       await expect(regions).toHaveAReplicaInEachOf(zones)
       await expect(regions).toReadBack({ consistency: 'QUORUM' })

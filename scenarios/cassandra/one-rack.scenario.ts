@@ -16,7 +16,7 @@ scenario(
     tags: ['cassandra', 'zone-aware', 'zone'],
     needs: { zones: 3, capabilities: ['exec', 'outage'] },
     faults: ['zone-outage'],
-    typicalSeconds: 420,
+    typicalSeconds: 480,
   },
   async ({ zones, cassandra, faults, expect }) => {
     await cassandra.mustBeInOneRack()
@@ -27,21 +27,17 @@ scenario(
     const keys = await cassandra.writeKeys()
     const { zone } = await cassandra.pod(0)
     const victims = (await cassandra.pods()).filter((pod) => pod.zone === zone)
-    const others = zones.filter(({ name }) => name !== zone)
-    const clients = await cassandra.clientsInEveryZone({ workload: 'availability' })
-    await clients.start()
-    await clients.untilServed({ operations: 100 })
-
-    const outage = await faults.zoneOutage(zone)
-    await expect(cassandra).toSeeDown(...victims)
-    await expect(keys).toLoseTheirQuorumAsForecastWithout(zone)
-
-    await outage.heal()
+    const clients = await cassandra.underLoad(
+      async () => {
+        await faults.zoneOutage(zone)
+        await expect(cassandra).toSeeDown(...victims)
+        await expect(keys).toLoseTheirQuorumAsForecastWithout(zone)
+      },
+      { workload: 'availability', downUntilHeal: true },
+    )
     await expect(cassandra).toBeUpAndNormal()
     await expect(keys).toReadBack()
-    await clients.untilServed({ operations: 100 })
-    await clients.stop()
-    await expect(clients).toHaveBeenAvailableIn(others, { phase: 'before' })
-    await expect(clients).toHaveBeenAvailableIn(others, { phase: 'after' })
+    await expect(clients).toHaveBeenAvailable({ phase: 'before' })
+    await expect(clients).toHaveBeenAvailable({ phase: 'after' })
   },
 )

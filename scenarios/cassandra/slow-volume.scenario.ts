@@ -23,23 +23,23 @@ for (const { name, does, typicalSeconds } of [
       const regions = await cassandra.writeAwsRegions({ consistency: 'QUORUM' })
       const victim = await cassandra.pod(1)
       await victim.watch()
-      const clients = await cassandra.clientsInEveryZone({ workload: 'set' })
-      await clients.start()
-      await clients.untilServed({ operations: 100 })
-
-      const fault = await (isStalled ? faults.stallVolume(victim) : faults.slowVolume(victim))
-      await expect(victim).toStayReady({ holdSeconds: 60 })
-      await expect(regions).toReadBack({ consistency: 'QUORUM' })
-      await expect(clients).toGoOnIn(zones, { operations: 100 })
-
-      await fault.heal()
+      const clients = await cassandra.underLoad(
+        async (running) => {
+          await (isStalled ? faults.stallVolume(victim) : faults.slowVolume(victim))
+          await expect(victim).toStayReady({ holdSeconds: 60 })
+          await expect(regions).toReadBack({ consistency: 'QUORUM' })
+          await expect(running).toGoOnIn(zones, { operations: 100 })
+        },
+        // The node stays in the ring, so its share of the operations is slow for as long as its volume is.
+        { downUntilHeal: true },
+      )
       await expect(cassandra).toBeUpAndNormal()
-      await clients.untilServed({ operations: 100 })
-      await clients.untilSteady()
-      await clients.stop()
       await expect(clients).toHaveLostNothing()
-      // The node stays in the ring, so its share of the operations is slow for as long as its volume is.
-      await expect(clients).toHaveBeenAvailableIn(zones, { maxOutageMs: Infinity })
+      // Slow answers count as downtime, so only the time without any answer has a limit.
+      await expect(clients).toHaveBeenAvailableIn(zones, {
+        downUntilHeal: false,
+        maxOutageMs: Infinity,
+      })
       await expect(clients).toHaveBeenAvailableIn(zones, { phase: 'after' })
       await expect(regions).toBeOnEveryReplica()
     },

@@ -13,21 +13,25 @@ scenario(
     needs: { zones: 3, capabilities: ['exec', 'ec2', 'commit-log-sync'] },
     faults: ['two-zone-outage'],
     env: { CASSANDRA_COMMITLOG_SYNC: 'batch' },
-    typicalSeconds: 260,
+    typicalSeconds: 280,
   },
-  async ({ cassandra, faults, expect }) => {
+  async ({ zones, cassandra, faults, expect }) => {
     const regions = await cassandra.writeAwsRegions({ consistency: 'QUORUM' })
     const [first, second] = [await cassandra.pod(0), await cassandra.pod(1)]
-    const clients = await cassandra.clientsInEveryZone({ workload: 'set' })
-    await clients.start()
-    await clients.untilServed({ operations: 150 })
-    const outage = await faults.multiZoneOutage([first.zone, second.zone])
-    await expect(regions).toBeRefusedAt('QUORUM')
-    await outage.heal()
+    const clients = await cassandra.underLoad(
+      async () => {
+        await faults.multiZoneOutage([first.zone, second.zone])
+        await expect(regions).toBeRefusedAt('QUORUM')
+      },
+      { downUntilHeal: true },
+    )
     await expect(cassandra).toBeUpAndNormal()
-    await clients.untilServed({ operations: 100 })
-    await clients.stop()
     await expect(clients).toHaveLostNothing()
+    await expect(clients).toHaveBeenAvailableIn(zones, {
+      phase: 'after',
+      of: 'writes',
+      minRatio: 0,
+    })
     await expect(regions).toReadBack({ consistency: 'QUORUM' })
   },
 )

@@ -15,24 +15,26 @@ scenario(
     tags,
     needs,
     faults: ['two-zone-outage'],
-    typicalSeconds: 260,
+    typicalSeconds: 280,
   },
-  async ({ cassandra, faults, expect }) => {
+  async ({ zones, cassandra, faults, expect }) => {
     const regions = await cassandra.writeAwsRegions({ consistency: 'QUORUM' })
     const [first, second] = [await cassandra.pod(1), await cassandra.pod(2)]
-    const clients = await cassandra.clientsInEveryZone({ workload: 'set' })
-    await clients.start()
-    await clients.untilServed({ operations: 150 })
-
-    const outage = await faults.multiZoneOutage([first.zone, second.zone])
-    await expect(regions).toBeRefusedAt('QUORUM')
-    await expect(regions).toReadBack({ consistency: 'ONE' })
-
-    await outage.heal()
+    const clients = await cassandra.underLoad(
+      async () => {
+        await faults.multiZoneOutage([first.zone, second.zone])
+        await expect(regions).toBeRefusedAt('QUORUM')
+        await expect(regions).toReadBack({ consistency: 'ONE' })
+      },
+      { downUntilHeal: true },
+    )
     await expect(cassandra).toBeUpAndNormal()
-    await clients.untilServed({ operations: 100 })
-    await clients.stop()
     await expect(clients).toHaveTheirLossMeasured()
+    await expect(clients).toHaveBeenAvailableIn(zones, {
+      phase: 'after',
+      of: 'writes',
+      minRatio: 0,
+    })
     await expect(regions).toReadBack({ consistency: 'QUORUM' })
   },
 )
@@ -46,19 +48,21 @@ scenario(
     tier: 'full',
     needs,
     faults: ['two-zone-outage'],
-    typicalSeconds: 260,
+    typicalSeconds: 280,
   },
   async ({ zones, cassandra, faults, expect }) => {
     const regions = await cassandra.writeAwsRegions({ consistency: 'QUORUM' })
-    const clients = await cassandra.clientsInEveryZone({ workload: 'set' })
-    await clients.start()
-    await clients.untilServed({ operations: 150 })
-    const outage = await faults.multiZoneOutage(zones.map(({ name }) => name))
-    await outage.heal()
+    const clients = await cassandra.underLoad(
+      () => faults.multiZoneOutage(zones.map(({ name }) => name)),
+      { downUntilHeal: true },
+    )
     await expect(cassandra).toBeUpAndNormal()
-    await clients.untilServed({ operations: 100 })
-    await clients.stop()
     await expect(clients).toHaveTheirLossMeasured()
+    await expect(clients).toHaveBeenAvailableIn(zones, {
+      phase: 'after',
+      of: 'writes',
+      minRatio: 0,
+    })
     await expect(regions).toReadBack({ consistency: 'QUORUM' })
   },
 )

@@ -10,10 +10,10 @@ const tags = ['cassandra', 'zone'] as const
 
 type Pods = Awaited<ReturnType<ScenarioFixtures['cassandra']['pods']>>
 
-/** @param take takes the zone away, and returns how to heal it */
+/** @param take takes the zone away */
 async function survive(
   { zones, cassandra, expect }: ScenarioFixtures,
-  take: (zone: string, pods: Readonly<Pods>) => Promise<{ heal(): Promise<void> }>,
+  take: (zone: string, pods: Readonly<Pods>) => Promise<unknown>,
 ): Promise<void> {
   await expect(cassandra).toBeSpreadOver(2)
   await expect(cassandra).toKeepItsLogins()
@@ -21,26 +21,19 @@ async function survive(
   const keys = await cassandra.writeKeys()
   const { zone, pods } = await cassandra.fullestZone()
   const others = zones.filter(({ name }) => name !== zone)
-  const clients = await cassandra.clientsInEveryZone({ workload: 'set' })
-  await clients.start()
-  await clients.untilServed({ operations: 100 })
-
-  const outage = await take(zone, pods)
-  await expect(cassandra).toSeeDown(...pods)
-  await expect(keys).toAllBeServedWithout(zone)
-  await expect(regions).toReadBack({ consistency: 'QUORUM' })
-  const later = await cassandra.write(
-    [{ regioncode: 'ap-east-1', city: 'Hong Kong', country: 'China' }],
-    { consistency: 'QUORUM' },
-  )
-  await expect(clients).toGoOnIn(others, { operations: 200 })
-  await clients.untilSteady({ zones: others })
-
-  await outage.heal()
+  let later!: typeof regions
+  const clients = await cassandra.underLoad(async (running) => {
+    await take(zone, pods)
+    await expect(cassandra).toSeeDown(...pods)
+    await expect(keys).toAllBeServedWithout(zone)
+    await expect(regions).toReadBack({ consistency: 'QUORUM' })
+    later = await cassandra.write(
+      [{ regioncode: 'ap-east-1', city: 'Hong Kong', country: 'China' }],
+      { consistency: 'QUORUM' },
+    )
+    await expect(running).toGoOnIn(others, { operations: 200 })
+  })
   await expect(cassandra).toBeUpAndNormal()
-  await clients.untilServed({ operations: 100 })
-  await clients.untilSteady({ zones: others })
-  await clients.stop()
   await expect(clients).toHaveLostNoMoreThanAllowed()
   await expect(clients).toHaveBeenAvailableIn(others, { phase: 'before' })
   await expect(clients).toHaveBeenAvailableIn(others)
@@ -77,8 +70,7 @@ scenario(
   },
   (fixtures) =>
     survive(fixtures, async (zone, pods) => {
-      const cordon = await fixtures.faults.cordonZone(zone)
+      await fixtures.faults.cordonZone(zone)
       await fixtures.cassandra.deleteAtOnce(pods)
-      return cordon
     }),
 )

@@ -79,19 +79,18 @@ scenario(
     typicalSeconds: 200,
   },
   async ({ mysql, faults, check, expect }) => {
-    // `underLoad` would hold the heal back until the failover is over.
-    const clients = await mysql.clientsInEveryZone({ workload: 'set' })
-    await clients.start()
-    await clients.untilServed({ operations: 100 })
-    await whileLagging({ mysql, check, expect }, async (primary, checkMidway) => {
-      const partition = await faults.partitionZone(primary.zone)
-      await checkMidway('a replica with a backlog is elected')
-      await partition.heal()
-      await checkMidway('the zone is back before the new primary has caught up')
-    })
+    const clients = await mysql.underLoad(
+      () =>
+        whileLagging({ mysql, check, expect }, async (primary, checkMidway) => {
+          const partition = await faults.partitionZone(primary.zone)
+          await checkMidway('a replica with a backlog is elected')
+          await partition.heal()
+          await checkMidway('the zone is back before the new primary has caught up')
+        }),
+      // Without this, the heal would wait until the failover is over.
+      { downUntilHeal: true },
+    )
     await expect(mysql).toReplicate()
-    await clients.untilSteady()
-    await clients.stop()
     await expect(clients).toHaveLostNothing()
     await expect(clients).toHaveHadOnePrimary()
   },

@@ -15,19 +15,20 @@ scenario(
     faults: ['delete-pod'],
     typicalSeconds: 150,
   },
-  async ({ mysql, expect }) => {
+  async ({ zones, mysql, expect }) => {
     const pods = await mysql.pods()
-    const clients = await mysql.clientsInEveryZone({ workload: 'set' })
-    await clients.start()
-    await clients.untilServed({ operations: 100 })
-
-    await mysql.deleteAtOnce(pods)
-    for (const pod of pods) {
-      await expect(pod).toReturn({ sameName: true, sameVolume: true, sameHostId: true })
-    }
+    const clients = await mysql.underLoad(async () => {
+      await mysql.deleteAtOnce(pods)
+      for (const pod of pods) {
+        await expect(pod).toReturn({ sameName: true, sameVolume: true, sameHostId: true })
+      }
+    })
     await expect(mysql).toReplicate()
-    await clients.untilServed({ operations: 100 })
-    await clients.stop()
     await expect(clients).toHaveLostNothing()
+    await expect(clients).toHaveBeenAvailableIn(zones, {
+      phase: 'after',
+      of: 'writes',
+      minRatio: 0,
+    })
   },
 )

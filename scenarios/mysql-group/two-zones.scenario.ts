@@ -18,15 +18,12 @@ scenario(
   async ({ zones, mysql, faults, expect }) => {
     const primary = await mysql.primary()
     const lost = zones.map(({ name }) => name).filter((name) => name !== primary.zone)
-    const clients = await mysql.clientsInEveryZone({ workload: 'set' })
-    await clients.start()
-    await clients.untilServed({ operations: 100 })
-
-    const outage = await faults.multiZoneOutage(lost)
-    await outage.heal()
+    // The hold is short, so that the zones return while the last server still waits for its old group.
+    const clients = await mysql.underLoad(() => faults.multiZoneOutage(lost), {
+      downUntilHeal: true,
+      holdSeconds: 10,
+    })
     await expect(mysql).toReplicate()
-    await clients.untilServed({ operations: 100 })
-    await clients.stop()
     await expect(clients).toHaveLostNothing()
     await expect(clients).toHaveBeenRefusedIn([primary.zone], { phase: 'during', of: 'writes' })
     await expect(clients).toHaveBeenAvailableIn(zones, { phase: 'after' })

@@ -25,26 +25,15 @@ scenario(
   async ({ zones, mysql, faults, expect }) => {
     const primary = await mysql.primary()
     const others = zones.filter(({ name }) => name !== primary.zone)
-    const clients = await mysql.clientsInEveryZone({ workload: 'set' })
-    await clients.start()
-    await clients.untilServed({ operations: 100 })
-
-    const outage = await faults.zoneOutage(primary.zone)
-    await expect(clients).toGoOnIn(others, { operations: 200 })
-
-    // The old primary is Ready once it has joined the group again.
-    await outage.heal()
+    const clients = await mysql.underLoad(async (running) => {
+      await faults.zoneOutage(primary.zone)
+      await expect(running).toGoOnIn(others, { operations: 200 })
+    })
     await expect(mysql).toReplicate()
-    await clients.untilServed({ operations: 100 })
-    await clients.untilSteady({ zones: others })
-    await clients.stop()
     await expect(clients).toHaveLostNothing()
     await expect(clients).toHaveHadOnePrimary()
-    await expect(clients).toHaveBeenAvailableIn(others, { phase: 'before' })
-    await expect(clients).toHaveBeenAvailableIn(others, {
-      of: 'writes',
-      maxGapMs: TAKES_OVER_MS,
-    })
-    await expect(clients).toHaveBeenAvailableIn(others, { phase: 'after' })
+    await expect(clients).toHaveBeenAvailable({ phase: 'before' })
+    await expect(clients).toHaveBeenAvailable({ of: 'writes', maxGapMs: TAKES_OVER_MS })
+    await expect(clients).toHaveBeenAvailable({ phase: 'after' })
   },
 )

@@ -33,20 +33,18 @@ scenario(
     mysql.keepClientOutOf(replica.zone)
     const hello = await mysql.sayHello()
     const protection = await mysql.watchProtection(primary)
-    const clients = await mysql.clientsInEveryZone({ workload: 'set', readShare: 0.2 })
-    await clients.start()
-    await clients.untilServed({ operations: 100 })
-
-    const outage = await faults.zoneOutage(replica.zone)
-    const meanwhile = await mysql.write(['unprotected'])
-    await clients.untilServed({ operations: 100, zones: others })
-    await expect(protection).toHaveLapsed()
-
-    await outage.heal()
+    let meanwhile!: typeof hello
+    const clients = await mysql.underLoad(
+      async (running) => {
+        await faults.zoneOutage(replica.zone)
+        meanwhile = await mysql.write(['unprotected'])
+        await running.untilServed({ operations: 100, zones: others })
+        await expect(protection).toHaveLapsed()
+      },
+      { readShare: 0.2 },
+    )
     await expect(mysql).toReplicate()
     await expect(protection).toHoldAgain()
-    await clients.untilServed({ operations: 100 })
-    await clients.stop()
     await expect(clients).toHaveLostNothing()
     await expect(clients).toHaveStalledIn(others, {
       phase: 'during',
@@ -54,7 +52,7 @@ scenario(
       minMs: WAITS_MS - EARLIER_MS,
       maxMs: WAITS_MS + LATER_MS,
     })
-    await expect(clients).toHaveBeenAvailableIn(others, { phase: 'after' })
+    await expect(clients).toHaveBeenAvailable({ phase: 'after' })
     await expect(hello).toBeOnEveryServer()
     await expect(meanwhile).toBeOnEveryServer()
   },

@@ -12,20 +12,16 @@ scenario(
     tags: ['mysql', 'clients'],
     needs: { zones: 2, capabilities: ['exec'] },
     faults: ['delete-pod'],
-    typicalSeconds: 100,
+    typicalSeconds: 150,
   },
   async ({ zones, mysql, expect }) => {
-    const clients = await mysql.clientsInEveryZone({ statements: false })
-    await clients.start()
-    await clients.untilServed({ operations: 100 })
     const replica = await mysql.pod(1)
-    await replica.delete()
+    const clients = await mysql.underLoad(() => replica.delete(), {
+      statements: false,
+      afterHeal: (running) => expect(running).toBeOnEveryReplica(),
+    })
     await expect(replica).toReturn({ sameVolume: true, sameName: true })
     await expect(mysql).toReplicate()
-    clients.markRecovered()
-    await clients.untilServed({ operations: 200 })
-    await expect(clients).toBeOnEveryReplica()
-    await clients.stop()
     await expect(clients).toHaveLostNothing()
     await expect(clients).toHaveBeenAvailableIn(zones, { phase: 'before' })
     // Replicas still answer reads, which would hide that nobody can write.

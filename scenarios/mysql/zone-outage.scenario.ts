@@ -1,4 +1,4 @@
-import { scenario, type ScenarioFixtures } from '../../fixtures/index.ts'
+import { scenario } from '../../fixtures/index.ts'
 
 /**
  * All machines of a zone fail at once, while clients in every zone read and write. Without the zone
@@ -11,7 +11,7 @@ import { scenario, type ScenarioFixtures } from '../../fixtures/index.ts'
 const needs = { zones: 2, capabilities: ['exec', 'outage'] } as const
 const tags = ['mysql', 'zone'] as const
 /** The share of reads that any server may answer. It is high enough to judge each server. */
-const readers = { workload: 'set', readShare: 0.4 } as const
+const readShare = 0.4
 
 /** CoreDNS caches for 30 s that the primary's name has no address. An attempt may take 5 s more. */
 const BY_NAME = { minRatio: 0, maxFirstSuccessMs: 35_000 } as const
@@ -35,33 +35,29 @@ scenario(
     mysql.keepClientOutOf(primary.zone)
     const hello = await mysql.sayHello()
     await expect(hello).toBeOnEveryServer()
-    const clients = await mysql.clientsInEveryZone(readers)
-    await clients.start()
-    await clients.untilServed({ operations: 100 })
-
-    const outage = await faults.zoneOutage(primary.zone)
-    await expect(mysql).toRefuseWrites()
-    await expect(mysql).toBeReadFrom([1])
-    await expect(hello).toReadBack()
-    await clients.untilServed({ operations: 40, zones: others })
-    await clients.untilSteady({ zones: others, of: 'reads' })
-
-    await outage.heal()
-    await expect(mysql).toReplicate()
-    // A fifth of these are reads that any server may answer, and their check needs 20.
-    await clients.untilServed({ operations: 300 })
-    await clients.untilSteady({ zones: others, of: 'reads' })
-    await clients.stop()
+    const clients = await mysql.underLoad(
+      async () => {
+        await faults.zoneOutage(primary.zone)
+        await expect(mysql).toRefuseWrites()
+        await expect(mysql).toBeReadFrom([1])
+        await expect(hello).toReadBack()
+      },
+      {
+        readShare,
+        downUntilHeal: 'writes',
+        afterHeal: async (running) => {
+          await expect(mysql).toReplicate()
+          // A fifth of these are reads that any server may answer, and their check needs 20.
+          await running.untilServed({ operations: 300 })
+        },
+      },
+    )
     await expect(clients).toHaveLostNothing()
-    await expect(clients).toHaveBeenAvailableIn(others, { phase: 'before' })
+    await expect(clients).toHaveBeenAvailable({ phase: 'before' })
     await expect(clients).toHaveBeenRefusedIn(others, { phase: 'during', of: 'writes' })
-    await expect(clients).toHaveBeenAvailableIn(others, { of: 'reads' })
-    await expect(clients).toHaveBeenAvailableIn(others, { phase: 'after', of: 'reads' })
-    await expect(clients).toHaveBeenAvailableIn(others, {
-      phase: 'after',
-      of: 'writes',
-      ...BY_NAME,
-    })
+    await expect(clients).toHaveBeenAvailable({ of: 'reads' })
+    await expect(clients).toHaveBeenAvailable({ phase: 'after', of: 'reads' })
+    await expect(clients).toHaveBeenAvailable({ phase: 'after', of: 'writes', ...BY_NAME })
     await expect(hello).toBeOnEveryServer()
     await expect(mysql).toBeReadFrom([0, 1])
   },
@@ -77,75 +73,32 @@ scenario(
     faults: ['zone-outage', 'delete-pod'],
     typicalSeconds: 240,
   },
-  async ({ zones, mysql, faults, expect }) => {
+  async ({ mysql, faults, expect }) => {
     const replica = await mysql.pod(1)
-    const others = zones.filter(({ name }) => name !== replica.zone)
     mysql.keepClientOutOf(replica.zone)
     const hello = await mysql.sayHello()
-    const clients = await mysql.clientsInEveryZone(readers)
-    await clients.start()
-    await clients.untilServed({ operations: 100 })
-
-    const outage = await faults.zoneOutage(replica.zone)
-    const meanwhile = await mysql.write(['while another zone was down'])
-    await expect(mysql).toBeReadFrom([0])
-    await expect(hello).toReadBack()
-    await clients.untilServed({ operations: 100, zones: others })
-    await clients.untilSteady({ zones: others, of: 'writes' })
-
-    await outage.heal()
-    // The part of the relay log that the replica had in memory may be lost: then an operator clones
-    // it again.
-    await mysql.mendReplica(replica)
+    let meanwhile!: typeof hello
+    const clients = await mysql.underLoad(
+      async () => {
+        await faults.zoneOutage(replica.zone)
+        meanwhile = await mysql.write(['while another zone was down'])
+        await expect(mysql).toBeReadFrom([0])
+        await expect(hello).toReadBack()
+      },
+      // The part of the relay log that the replica had in memory may be lost: then an operator clones
+      // it again.
+      { readShare, afterHeal: () => mysql.mendReplica(replica) },
+    )
     await expect(mysql).toReplicate()
-    await clients.untilServed({ operations: 100 })
-    await clients.untilSteady({ zones: others, of: 'writes' })
-    await clients.stop()
     await expect(clients).toHaveLostNothing()
-    await expect(clients).toHaveBeenAvailableIn(others, { phase: 'before' })
-    await expect(clients).toHaveBeenAvailableIn(others, { of: 'writes' })
-    await expect(clients).toHaveBeenAvailableIn(others, { phase: 'after' })
+    await expect(clients).toHaveBeenAvailable({ phase: 'before' })
+    await expect(clients).toHaveBeenAvailable({ of: 'writes' })
+    await expect(clients).toHaveBeenAvailable({ phase: 'after' })
     await expect(hello).toBeOnEveryServer()
     await expect(meanwhile).toBeOnEveryServer()
     await expect(mysql).toBeReadFrom([0, 1])
   },
 )
-
-/** @param take takes the primary's zone away, and returns how to heal it */
-async function goOnWriting(
-  { zones, mysql, expect }: ScenarioFixtures,
-  take: (primary: Pod) => Promise<{ heal(): Promise<void> }>,
-): Promise<void> {
-  await expect(mysql).toBeSpreadOver(2)
-  const primary = await mysql.primary()
-  const others = zones.filter(({ name }) => name !== primary.zone)
-  const clients = await mysql.clientsInEveryZone(readers)
-  await clients.start()
-  await clients.untilServed({ operations: 100 })
-
-  const outage = await take(primary)
-  await mysql.untilFailedOver(primary)
-  await expect(clients).toGoOnIn(others, { operations: 300 })
-  await clients.untilSteady({ zones: others, of: 'reads' })
-
-  await outage.heal()
-  await clients.untilServed({ operations: 100 })
-  await clients.untilSteady({ zones: others })
-  await clients.stop()
-  await expect(clients).toHaveLostNoMoreThanAllowed()
-  await expect(clients).toHaveBeenAvailableIn(others, { phase: 'before' })
-  await expect(clients).toHaveBeenAvailableIn(others, { of: 'reads' })
-  await expect(clients).toHaveBeenAvailableIn(others, {
-    of: 'writes',
-    maxGapMs: FAILS_OVER_MS,
-    hint:
-      "Another server must take writes when the primary's zone is lost, and the name for writes must " +
-      'lead to it. With group replication it does: npx zonefall run mysql-group/zone-outage',
-  })
-  await expect(mysql).toReplicate()
-}
-
-type Pod = Awaited<ReturnType<ScenarioFixtures['mysql']['pod']>>
 
 scenario(
   'writes',
@@ -172,14 +125,33 @@ scenario(
     tags: ['mysql', 'zone'],
     needs: { zones: 2, capabilities: ['exec'] },
     faults: ['cordon-zone', 'delete-pod'],
-    typicalSeconds: 180,
+    typicalSeconds: 240,
     onlyAsked: true,
   },
-  (fixtures) =>
-    goOnWriting(fixtures, async ({ zone }) => {
-      const pods = (await fixtures.mysql.pods()).filter((pod) => pod.zone === zone)
-      const cordon = await fixtures.faults.cordonZone(zone)
-      await fixtures.mysql.deleteAtOnce(pods)
-      return cordon
-    }),
+  async ({ zones, mysql, faults, expect }) => {
+    await expect(mysql).toBeSpreadOver(2)
+    const primary = await mysql.primary()
+    const pods = (await mysql.pods()).filter(({ zone }) => zone === primary.zone)
+    const others = zones.filter(({ name }) => name !== primary.zone)
+    const clients = await mysql.underLoad(
+      async (running) => {
+        await faults.cordonZone(primary.zone)
+        await mysql.deleteAtOnce(pods)
+        await mysql.untilFailedOver(primary)
+        await expect(running).toGoOnIn(others, { operations: 300 })
+      },
+      { readShare },
+    )
+    await expect(clients).toHaveLostNoMoreThanAllowed()
+    await expect(clients).toHaveBeenAvailableIn(others, { phase: 'before' })
+    await expect(clients).toHaveBeenAvailableIn(others, { of: 'reads' })
+    await expect(clients).toHaveBeenAvailableIn(others, {
+      of: 'writes',
+      maxGapMs: FAILS_OVER_MS,
+      hint:
+        "Another server must take writes when the primary's zone is lost, and the name for writes must " +
+        'lead to it. With group replication it does: npx zonefall run mysql-group/zone-outage',
+    })
+    await expect(mysql).toReplicate()
+  },
 )

@@ -17,15 +17,11 @@ scenario(
   async ({ zones, postgresql, faults, expect }) => {
     const primary = await postgresql.primary()
     const lost = zones.map(({ name }) => name).filter((name) => name !== primary.zone)
-    const clients = await postgresql.clientsInEveryZone({ workload: 'set', readShare: 0.5 })
-    await clients.start()
-    await clients.untilServed({ operations: 100 })
-
-    const outage = await faults.multiZoneOutage(lost)
-    await outage.heal()
+    const clients = await postgresql.underLoad(() => faults.multiZoneOutage(lost), {
+      readShare: 0.5,
+      downUntilHeal: true,
+    })
     await expect(postgresql).toReplicate()
-    await clients.untilServed({ operations: 100 })
-    await clients.stop()
     await expect(clients).toHaveLostNothing()
     await expect(clients).toHaveBeenRefusedIn([primary.zone], { phase: 'during', of: 'writes' })
     await expect(clients).toHaveBeenAvailableIn(zones, { phase: 'after' })

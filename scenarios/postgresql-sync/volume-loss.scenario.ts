@@ -9,20 +9,18 @@ scenario(
     tags: ['postgresql', 'durability'],
     needs: { zones: 3, capabilities: ['exec', 'cloudnative-pg'] },
     faults: ['pause-process', 'delete-pod'],
-    typicalSeconds: 240,
+    typicalSeconds: 280,
   },
   async ({ zones, postgresql, expect }) => {
     const primary = await postgresql.primary()
-    const clients = await postgresql.clientsInEveryZone({ workload: 'set', readShare: 0.2 })
-    await clients.start()
-    await clients.untilServed({ operations: 100 })
-
-    await postgresql.loseVolume(primary)
-    await postgresql.untilFailedOver(primary)
+    const clients = await postgresql.underLoad(
+      async () => {
+        await postgresql.loseVolume(primary)
+        await postgresql.untilFailedOver(primary)
+      },
+      { readShare: 0.2 },
+    )
     await expect(postgresql).toReplicate()
-    clients.markRecovered()
-    await clients.untilServed({ operations: 100 })
-    await clients.stop()
     await expect(clients).toHaveLostNothing()
     await expect(clients).toHaveHadOnePrimary()
     await expect(clients).toHaveBeenAvailableIn(zones, {

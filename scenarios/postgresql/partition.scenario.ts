@@ -18,19 +18,21 @@ scenario(
   async ({ zones, postgresql, faults, expect }) => {
     const primary = await postgresql.primaryInZone({ ofOperator: false })
     const others = zones.filter(({ name }) => name !== primary.zone)
-    const clients = await postgresql.clientsInEveryZone({ workload: 'set', readShare: 0.2 })
-    await clients.start()
-    await clients.untilServed({ operations: 100 })
-
-    const partition = await faults.partitionZone(primary.zone)
-    await postgresql.untilFailedOver(primary)
-    await clients.untilServed({ operations: 100, zones: others })
-
-    await partition.heal()
+    const clients = await postgresql.underLoad(
+      async (running) => {
+        await faults.partitionZone(primary.zone)
+        await postgresql.untilFailedOver(primary)
+        await running.untilServed({ operations: 100, zones: others })
+      },
+      { readShare: 0.2 },
+    )
     await expect(postgresql).toReplicate()
-    await clients.untilServed({ operations: 100 })
-    await clients.stop()
     await expect(clients).toHaveHadOnePrimary()
     await expect(clients).toHaveTheirLossMeasured()
+    await expect(clients).toHaveBeenAvailableIn(zones, {
+      phase: 'after',
+      of: 'writes',
+      minRatio: 0,
+    })
   },
 )

@@ -24,33 +24,25 @@ interface Options {
   readonly maxGapMs: number
 }
 
-/** Takes the primary's zone away until another server takes writes, and then brings it back. */
 async function loseThePrimary(
-  { zones, postgresql, faults, expect }: ScenarioFixtures,
+  { postgresql, faults, expect }: ScenarioFixtures,
   { ofOperator, maxGapMs }: Options,
-) {
+): Promise<void> {
   const primary = await postgresql.primaryInZone({ ofOperator })
-  const others = zones.filter(({ name }) => name !== primary.zone)
-  const clients = await postgresql.clientsInEveryZone({ workload: 'set', readShare: 0.2 })
-  await clients.start()
-  await clients.untilServed({ operations: 100 })
-
-  const outage = await faults.zoneOutage(primary.zone)
-  await postgresql.untilFailedOver(primary)
-  await clients.untilServed({ operations: 100, zones: others })
-  await clients.untilSteady({ zones: others, of: 'reads' })
-
-  await outage.heal()
+  const clients = await postgresql.underLoad(
+    async () => {
+      await faults.zoneOutage(primary.zone)
+      await postgresql.untilFailedOver(primary)
+    },
+    { readShare: 0.2 },
+  )
   await expect(postgresql).toReplicate()
-  await clients.untilServed({ operations: 100 })
-  await clients.untilSteady({ zones: others })
-  await clients.stop()
   await expect(clients).toHaveHadOnePrimary()
-  await expect(clients).toHaveBeenAvailableIn(others, { phase: 'before' })
-  await expect(clients).toHaveBeenAvailableIn(others, { of: 'reads' })
-  await expect(clients).toHaveBeenAvailableIn(others, { of: 'writes', maxGapMs })
-  await expect(clients).toHaveBeenAvailableIn(others, { phase: 'after' })
-  return clients
+  await expect(clients).toHaveBeenAvailable({ phase: 'before' })
+  await expect(clients).toHaveBeenAvailable({ of: 'reads' })
+  await expect(clients).toHaveBeenAvailable({ of: 'writes', maxGapMs })
+  await expect(clients).toHaveBeenAvailable({ phase: 'after' })
+  await expect(clients).toHaveTheirLossMeasured()
 }
 
 scenario(
@@ -63,11 +55,7 @@ scenario(
     faults: ['zone-outage'],
     typicalSeconds: 300,
   },
-  async (fixtures) => {
-    const options = { ofOperator: false, maxGapMs: TAKES_OVER_MS }
-    const clients = await loseThePrimary(fixtures, options)
-    await fixtures.expect(clients).toHaveTheirLossMeasured()
-  },
+  (fixtures) => loseThePrimary(fixtures, { ofOperator: false, maxGapMs: TAKES_OVER_MS }),
 )
 
 scenario(
@@ -80,11 +68,7 @@ scenario(
     faults: ['zone-outage'],
     typicalSeconds: 600,
   },
-  async (fixtures) => {
-    const options = { ofOperator: true, maxGapMs: WITHOUT_OPERATOR_MS }
-    const clients = await loseThePrimary(fixtures, options)
-    await fixtures.expect(clients).toHaveTheirLossMeasured()
-  },
+  (fixtures) => loseThePrimary(fixtures, { ofOperator: true, maxGapMs: WITHOUT_OPERATOR_MS }),
 )
 
 scenario(

@@ -44,6 +44,8 @@ export interface DefectRun {
   readonly defects: readonly string[]
   /** Ids of the scenarios, in the order of their file. */
   readonly run: readonly string[]
+  /** The run's `--hold`, for defects that show without the usual hold. */
+  readonly holdSeconds?: number
 }
 
 /** A long run for each defect, with only the scenario that it turns red. */

@@ -50,40 +50,45 @@ afterAll(async () => {
 const sabotages = new Map(DEFECTS.map((item) => [item.name, item]))
 
 describe('planted defects', () => {
-  test.for(RUNS)('%s', { timeout: RUN_LIMIT_MS }, async ([title, { defects, run }]) => {
-    const out = join(INSTALL_ROOT, 'reports/sabotage', title)
-    await rm(out, { recursive: true, force: true })
-    const env = {
-      ZONEFALL_SABOTAGE: defects.join(','),
-      ZONEFALL_LAB: LAB,
-      // A defect shows at once, so no check needs to watch for long.
-      ZONEFALL_PENDING_HOLD_SECONDS: '5',
-    }
-    const said = await zonefall(env, 'run', ...run, ...TIMERS, `--out=${out}`)
-    if (defects.some((name) => sabotages.get(name)?.leaves)) {
-      await lab('down')
-      await lab('up')
-    }
-    const report = await readFile(join(out, 'latest/report.json'), 'utf8').catch(
-      (error: unknown) => {
-        throw new Error(`The run left no report; it said: ${said}`, { cause: error })
-      },
-    )
-    const { results, exitCode, leaks } = outcome.parse(JSON.parse(report))
-    const planted = defects.flatMap((name) => sabotages.get(name) ?? [])
-    const verdicts = results.map(({ id, outcome, errorClass }) => ({ id, outcome, errorClass }))
-    const expected = planted.map(({ red }) => red)
-    expect(verdicts.toSorted(byId), `The run said: ${said}`).toEqual(
-      run.map((id) => expectedVerdict(id, expected)).toSorted(byId),
-    )
-    for (const red of expected) {
-      expect(results.find(({ id }) => id === red.id)?.reason).toMatch(red.reason)
-    }
-    const left = planted.flatMap(({ leaves }) => leaves ?? [])
-    const expectedLeaks = left.flatMap((item) => item.leaks)
-    expect(leaks).toEqual(expectedLeaks.map((leak) => expect.stringMatching(leak)))
-    for (const leaves of left) expect(exitCode).toBe(leaves.exitCode)
-  })
+  test.for(RUNS)(
+    '%s',
+    { timeout: RUN_LIMIT_MS },
+    async ([title, { defects, run, holdSeconds }]) => {
+      const out = join(INSTALL_ROOT, 'reports/sabotage', title)
+      await rm(out, { recursive: true, force: true })
+      const env = {
+        ZONEFALL_SABOTAGE: defects.join(','),
+        ZONEFALL_LAB: LAB,
+        // A defect shows at once, so no check needs to watch for long.
+        ZONEFALL_PENDING_HOLD_SECONDS: '5',
+      }
+      const hold = holdSeconds === undefined ? [] : [`--hold=${holdSeconds}s`]
+      const said = await zonefall(env, 'run', ...run, ...TIMERS, ...hold, `--out=${out}`)
+      if (defects.some((name) => sabotages.get(name)?.leaves)) {
+        await lab('down')
+        await lab('up')
+      }
+      const report = await readFile(join(out, 'latest/report.json'), 'utf8').catch(
+        (error: unknown) => {
+          throw new Error(`The run left no report; it said: ${said}`, { cause: error })
+        },
+      )
+      const { results, exitCode, leaks } = outcome.parse(JSON.parse(report))
+      const planted = defects.flatMap((name) => sabotages.get(name) ?? [])
+      const verdicts = results.map(({ id, outcome, errorClass }) => ({ id, outcome, errorClass }))
+      const expected = planted.map(({ red }) => red)
+      expect(verdicts.toSorted(byId), `The run said: ${said}`).toEqual(
+        run.map((id) => expectedVerdict(id, expected)).toSorted(byId),
+      )
+      for (const red of expected) {
+        expect(results.find(({ id }) => id === red.id)?.reason).toMatch(red.reason)
+      }
+      const left = planted.flatMap(({ leaves }) => leaves ?? [])
+      const expectedLeaks = left.flatMap((item) => item.leaks)
+      expect(leaks).toEqual(expectedLeaks.map((leak) => expect.stringMatching(leak)))
+      for (const leaves of left) expect(exitCode).toBe(leaves.exitCode)
+    },
+  )
 })
 
 interface SeenVerdict {

@@ -2,6 +2,7 @@ import { join } from 'node:path'
 import { program } from 'commander'
 import { readRunFile, RUN_FILES } from '../../lib/runner/run/run.ts'
 import before from '../../lib/base/model/measured-times.json' with { type: 'json' }
+import { holdsOf } from '../../lib/base/model/fault-events.ts'
 import { estimateRunTime } from '../../lib/base/model/run-time.ts'
 import { scenarioResultSchema } from '../../lib/base/model/scenario.ts'
 import { readTimeline } from '../../lib/report/records.ts'
@@ -43,7 +44,9 @@ async function readTimedRun(dir: string): Promise<TimedRun | string> {
     return 'it ran with --fresh, --manifests or a planted defect'
   }
   const results = [...readStoredLines(join(dir, RUN_FILES.results), scenarioResultSchema)]
-  return { selected, results, spans: pairSpans(readTimeline(join(dir, RUN_FILES.timeline))) }
+  const events = readTimeline(join(dir, RUN_FILES.timeline))
+  const hasOwnHold = options.holdMs !== undefined
+  return { selected, results, spans: pairSpans(events), holds: holdsOf(events), hasOwnHold }
 }
 
 /** Shows how good the estimate was before this update. */

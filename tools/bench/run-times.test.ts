@@ -12,7 +12,7 @@ const span = (kind: string, scenario: string, from: number, to: number): Span =>
   closed: true,
 })
 
-test('deployments are measured apart, and a failed scenario keeps its old time', () => {
+test('deployments and holds are measured apart, and a failed scenario keeps its old time', () => {
   const results = [
     { id: 'db/f/a', outcome: 'pass', startedAtMs: 10_000, durationMs: 80_000 },
     { id: 'db/f/b', outcome: 'pass', startedAtMs: 92_000, durationMs: 8000 },
@@ -31,13 +31,18 @@ test('deployments are measured apart, and a failed scenario keeps its old time',
     span('step', 'db/f', 105, 400),
   ]
   const before = { startSeconds: 0, deploySeconds: {}, scenarios: { 'db/f/c': { seconds: 7 } } }
-  expect(measureTimes([{ selected, results, spans }], before)).toEqual({
+  const holds = [{ fromMs: 72_000, untilMs: 80_000, waitedMs: 6000, expected: [] }]
+  const run = { selected, results, spans, holds }
+  const times = measureTimes([run], before)
+  expect(times).toEqual({
     startSeconds: 10,
     deploySeconds: { db: 65 },
     scenarios: {
-      'db/f/a': { seconds: 20 },
+      'db/f/a': { seconds: 14, holdSeconds: 6 },
       'db/f/b': { seconds: 10, endsDeployment: true },
       'db/f/c': { seconds: 7 },
     },
   })
+  const brief = measureTimes([{ ...run, holds: [], hasOwnHold: true }], times)
+  expect(brief.scenarios['db/f/a']).toEqual({ seconds: 20, holdSeconds: 6 })
 })

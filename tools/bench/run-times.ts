@@ -1,6 +1,7 @@
 import { fileStem } from '../../lib/runner/project/collect.ts'
 import { deploysAlike, type MeasuredTimes, setupOfId } from '../../lib/base/model/run-time.ts'
 import type { ScenarioInfo, ScenarioResult } from '../../lib/base/model/scenario.ts'
+import type { Hold } from '../../lib/base/model/fault-events.ts'
 import { coveredMs } from './gaps.ts'
 import type { Span } from '../../lib/report/spans.ts'
 
@@ -10,6 +11,9 @@ export interface TimedRun {
   /** In the order in which they ended. */
   readonly results: readonly Pick<ScenarioResult, 'id' | 'outcome' | 'startedAtMs' | 'durationMs'>[]
   readonly spans: readonly Span[]
+  readonly holds: readonly Hold[]
+  /** Set if the run had `--hold`, so that its holds were not the usual ones. */
+  readonly hasOwnHold?: boolean
 }
 
 /** The times of one scenario in one run. */
@@ -18,6 +22,8 @@ interface Sample {
   readonly hasPassed: boolean
   readonly ownMs: number
   readonly deployMs: number
+  /** Absent if the run had `--hold`. */
+  readonly holdMs?: number
   /** Absent if the next scenario doesn't show it. */
   readonly endsDeployment?: boolean
 }
@@ -28,8 +34,11 @@ export function measureTimes(runs: readonly TimedRun[], before: MeasuredTimes): 
   const scenarios = { ...before.scenarios }
   for (const [id, own] of Map.groupBy(samples, ({ info }) => info.id)) {
     const seen = own.findLast((one) => one.endsDeployment !== undefined) ?? scenarios[id]
+    const holdsMs = own.flatMap(({ holdMs }) => holdMs ?? [])
+    const holdSeconds = holdsMs.length > 0 ? medianSeconds(holdsMs) : scenarios[id]?.holdSeconds
     scenarios[id] = {
       seconds: medianSeconds(own.map(({ ownMs }) => ownMs)),
+      ...(holdSeconds ? { holdSeconds } : {}),
       ...(seen?.endsDeployment ? { endsDeployment: true } : {}),
     }
   }
@@ -50,7 +59,7 @@ export function measureTimes(runs: readonly TimedRun[], before: MeasuredTimes): 
   }
 }
 
-function samplesOf({ selected, results, spans }: TimedRun): Sample[] {
+function samplesOf({ selected, results, spans, holds, hasOwnHold }: TimedRun): Sample[] {
   // The steps of a deployment and its deletion belong to a file, not to a scenario.
   const stems = new Set(selected.map(({ file }) => fileStem(file)))
   const deploys = spans.filter(({ kind, scenario = '' }) => kind === 'step' && stems.has(scenario))
@@ -62,9 +71,14 @@ function samplesOf({ selected, results, spans }: TimedRun): Sample[] {
     // With the time between two scenarios, in which a worker may start.
     const fromMs = previous ? previous.startedAtMs + previous.durationMs : startedAtMs
     const toMs = startedAtMs + durationMs
-    const ownMs = toMs - fromMs - coveredMs(shared, fromMs, toMs)
+    const holdMs = holds
+      .filter((hold) => hold.fromMs >= startedAtMs && hold.fromMs < toMs)
+      .reduce((sum, { waitedMs = 0 }) => sum + waitedMs, 0)
+    const ownMs = toMs - fromMs - coveredMs(shared, fromMs, toMs) - holdMs
     const deployMs = Math.round(coveredMs(deploys, fromMs, toMs))
-    return [{ info, hasPassed: outcome === 'pass', ownMs, deployMs }]
+    return [
+      { info, hasPassed: outcome === 'pass', ownMs, deployMs, ...(!hasOwnHold && { holdMs }) },
+    ]
   })
   return samples.map((sample, index) => {
     const next = samples[index + 1]

@@ -109,13 +109,19 @@ function longTests(tests: readonly LabTest[]): Part[] {
 }
 
 function plantedDefects(scenarios: readonly ScenarioInfo[]): Part[] {
-  return DEFECT_RUNS.filter(({ suite }) => suite === 'long').map(({ defects, run }) => ({
-    name: `sabotage:${defects[0]}`,
-    minutes: minutesOf(scenarios.filter(({ id }) => run.includes(id))),
-    command: vitestOnLab('sabotage', '-t', titled(defects.join('+'))),
-    env: { ZONEFALL_LONG: 'yes' },
-    counts: 'vitest-named',
-  }))
+  return DEFECT_RUNS.filter(({ suite }) => suite === 'long').map(
+    ({ defects, run, holdSeconds = 0 }) => ({
+      name: `sabotage:${defects[0]}`,
+      minutes: minutesOf(
+        scenarios
+          .filter(({ id }) => run.includes(id))
+          .map((one) => (holdSeconds > 0 ? { ...one, heldSeconds: holdSeconds } : one)),
+      ),
+      command: vitestOnLab('sabotage', '-t', titled(defects.join('+'))),
+      env: { ZONEFALL_LONG: 'yes' },
+      counts: 'vitest-named',
+    }),
+  )
 }
 
 /** The full tier, and what `night` skips. The known verdicts cover the tests of each zone. */

@@ -11,8 +11,10 @@ export interface MeasuredTimes {
 }
 
 export interface MeasuredScenario {
-  /** Without the deployment. */
+  /** Without the deployment and `holdSeconds`. */
   readonly seconds: number
+  /** The wait of `underLoad` for the end of its usual hold. `--hold` replaces it. */
+  readonly holdSeconds?: number
   /** The next scenario has to deploy the database again. */
   readonly endsDeployment?: boolean
 }
@@ -90,9 +92,9 @@ function knownSeconds(
 }
 
 function measuredSeconds(
-  { id, heldSeconds = 0 }: Scenario,
+  { id, heldSeconds }: Scenario,
   measured: MeasuredTimes,
 ): number | undefined {
-  const seconds = measured.scenarios[id]?.seconds
-  return seconds === undefined ? undefined : seconds + heldSeconds
+  const { seconds, holdSeconds = 0 } = measured.scenarios[id] ?? {}
+  return seconds === undefined ? undefined : seconds + (heldSeconds ?? holdSeconds)
 }

@@ -48,6 +48,7 @@ export const RACK_RUNS: readonly DefectRun[] = [
     suite: 'long',
     defects: ['quorum-not-asked-for'],
     run: ['cassandra/one-rack/quorum'],
+    holdSeconds: 5,
   },
 ]
 

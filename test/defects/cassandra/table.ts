@@ -252,11 +252,17 @@ export const CASSANDRA_RUNS: readonly DefectRun[] = [
     defects: ['row-changed-on-one-replica'],
     run: ['cassandra/failover/placement', 'cassandra/failover/replicas'],
   },
-  { suite: 'long', defects: ['outage-in-another-zone'], run: ['cassandra/zone-outage/quorum'] },
+  {
+    suite: 'long',
+    defects: ['outage-in-another-zone'],
+    run: ['cassandra/zone-outage/quorum'],
+    holdSeconds: 5,
+  },
   {
     suite: 'long',
     defects: ['detach-only-reported', 'heal-skipped'],
     run: ['cassandra/detach/normal', 'cassandra/detach/forced'],
+    holdSeconds: 5,
   },
   {
     suite: 'long',
@@ -267,9 +273,15 @@ export const CASSANDRA_RUNS: readonly DefectRun[] = [
     suite: 'long',
     defects: ['repair-skipped'],
     run: ['cassandra/partition/repair'],
+    holdSeconds: 5,
   },
   { suite: 'long', defects: ['held-pod-deleted'], run: ['cassandra/power-cut/held'] },
   { suite: 'long', defects: ['budget-without-effect'], run: ['cassandra/drain/budget'] },
-  { suite: 'long', defects: ['consistency-lowered'], run: ['cassandra/two-zones-batch/no-loss'] },
+  {
+    suite: 'long',
+    defects: ['consistency-lowered'],
+    run: ['cassandra/two-zones-batch/no-loss'],
+    holdSeconds: 5,
+  },
   { suite: 'long', defects: ['journal-not-written'], run: ['cassandra/cordon/pending'] },
 ]

@@ -198,11 +198,13 @@ export const MYSQL_RUNS: readonly DefectRun[] = [
     suite: 'long',
     defects: ['primary-hangs-with-replica', 'money-moved-unbooked'],
     run: ['mysql/clients/replica-deleted', 'mysql/clients/primary-killed'],
+    holdSeconds: 5,
   },
   {
     suite: 'long',
     defects: ['acknowledged-row-dropped', 'primary-hangs-too'],
     run: ['mysql/zone-outage/primary', 'mysql/zone-outage/replica'],
+    holdSeconds: 5,
   },
   { suite: 'long', defects: ['lag-without-effect'], run: ['mysql/volume-loss/promotion'] },
   {
@@ -214,6 +216,7 @@ export const MYSQL_RUNS: readonly DefectRun[] = [
     suite: 'long',
     defects: ['wait-too-short', 'errant-transactions-hidden'],
     run: ['mysql-semisync/zone-outage/replica', 'mysql-semisync/zone-outage/old-primary'],
+    holdSeconds: 5,
   },
   { suite: 'long', defects: ['nobody-starts-a-group'], run: ['mysql-group/restart/all-pods'] },
 ]

@@ -1,4 +1,4 @@
-import { type Defect, runEachAlone } from '../defect.ts'
+import type { Defect, DefectRun } from '../defect.ts'
 import type { ManifestObject } from '../../../lib/cluster/manifests/manifest-object.ts'
 import { dataNameOf } from '../../../lib/base/model/data-name.ts'
 import { InconclusiveError } from '../../../lib/base/model/errors.ts'
@@ -45,7 +45,25 @@ export const POSTGRESQL_DEFECTS: readonly Defect[] = [
   },
 ]
 
-export const POSTGRESQL_RUNS = runEachAlone(POSTGRESQL_DEFECTS)
+export const POSTGRESQL_RUNS: readonly DefectRun[] = [
+  {
+    suite: 'long',
+    defects: ['row-dropped-in-zone-test'],
+    run: ['postgresql-sync/each-zone/outage-1'],
+  },
+  {
+    suite: 'long',
+    defects: ['isolated-primary-goes-on'],
+    run: ['postgresql/partition/primary'],
+    holdSeconds: 5,
+  },
+  {
+    suite: 'long',
+    defects: ['commits-without-standbys'],
+    run: ['postgresql-sync/two-zones/standbys'],
+    holdSeconds: 5,
+  },
+]
 
 /** Deletes an id whose insert was acknowledged to a client. */
 async function dropAcknowledgedRow(
