@@ -12,6 +12,7 @@ import type { FaultNumbers } from '../base/model/fault-numbers.ts'
 import { setupOfId } from '../base/model/run-time.ts'
 import { listOf } from '../base/std/list-of.ts'
 import { adviceFor, openResults } from './explain.ts'
+import { type ReceiptsView, receiptsView } from './missed-receipts.ts'
 import { isUnfinished } from './missing-result.ts'
 import { type Opening, openingsOf, worstFault } from './opening.ts'
 import {
@@ -31,6 +32,8 @@ export interface AnswerView {
   readonly columns: readonly string[]
   /** A trial with an application has two rows. */
   readonly rows: readonly { readonly outcome: ScenarioOutcome; readonly cells: readonly string[] }[]
+  /** The lost writes of a team's own load, for each result that no opening shows. */
+  readonly receipts?: readonly ReceiptsView[]
   readonly causes: readonly AnswerItem[]
   /** What to do about the results that have no cause. */
   readonly advice: readonly string[]
@@ -96,11 +99,29 @@ export function answerViews(summary: RunSummary): AnswerView[] {
       text: zoneLoss.length > 1 ? text : text.slice(headline.length).trim(),
       columns: ['zone', 'fault', ...(hasApplication ? ['clients of'] : []), ...MEASURES],
       rows: lostFirst(rows).flatMap((trial) => rowsOf(trial, hasApplication)),
+      receipts: namedReceipts(
+        results.filter(
+          (one) => one.zoneTest && (one.outcome === 'pass' || explained.includes(one)),
+        ),
+        summary,
+      ),
       advice: [...new Set(advice)],
       repeat: explained.find(({ repeat }) => repeat)?.repeat,
       fault: worstFault(drawn.flatMap(({ numbers = [] }) => numbers)),
       ...sectionsOf(answer),
     }
+  })
+}
+
+/** The tables of lost writes, each with the name of its trial or scenario. */
+export function namedReceipts(
+  results: readonly ScenarioResult[],
+  summary: RunSummary,
+): ReceiptsView[] {
+  return results.flatMap((result) => {
+    const view = receiptsView(result, summary)
+    const name = result.zoneTest ? trialName(result.zoneTest.trial) : result.id
+    return view ? { ...view, title: `${name}: ${view.title}` } : []
   })
 }
 

@@ -2,7 +2,8 @@ import { HOLD_EVIDENCE, RATE_EVIDENCE, type ScenarioResult } from '../base/model
 import type { RunSummary } from '../base/model/summary.ts'
 import { formatDuration } from '../base/std/text.ts'
 import { DOWNTIME_COLUMNS, downtimeText } from '../base/wording/outage-text.ts'
-import type { AnswerView } from './answer.ts'
+import { type AnswerView, namedReceipts } from './answer.ts'
+import { staleItems } from './stale-reads.ts'
 import { faultSummary, type FaultSummaryRow } from './fault-summary.ts'
 import { recoverySentences } from './recovery-text.ts'
 import { withCustomNames } from '../base/model/custom-fault.ts'
@@ -19,6 +20,7 @@ export function closingViews(summary: RunSummary): AnswerView[] {
     .flatMap(({ evidence }) => evidence)
     .find(({ check }) => check === RATE_EVIDENCE)
   const untested = [
+    { title: 'Stale reads', items: staleItems(summary.results) },
     {
       title: 'Faults that --hold has not prolonged',
       items: itemsOf(summary.results, ({ evidence }) =>
@@ -36,8 +38,13 @@ export function closingViews(summary: RunSummary): AnswerView[] {
   const findings = [...(isShown ? view.findings : []), ...untested].filter(
     ({ items }) => items.length > 0,
   )
-  if (!isShown && findings.length === 0) return []
-  return [{ ...view, findings, ...(!isShown && { rows: [] }) }]
+  const receipts = namedReceipts(
+    summary.results.filter(({ outcome, zoneTest }) => outcome === 'pass' && !zoneTest),
+    summary,
+  )
+  if (!isShown && findings.length + receipts.length === 0) return []
+  const text = rows.length === 0 ? '' : view.text
+  return [{ ...view, text, findings, receipts, ...(!isShown && { rows: [] }) }]
 }
 
 /** Each text once, after the scenarios that have it. */

@@ -1,15 +1,15 @@
 import { type AnswerItem, type AnswerSection, type AnswerView, backgroundText } from './answer.ts'
-import { nextSteps } from './html-open.ts'
+import { nextSteps, receiptsMarkup } from './html-open.ts'
 import { html, type Markup } from './markup.ts'
 
 const WORDS = { pass: 'survived', fail: 'failed', unknown: 'unknown', skipped: 'skipped' } as const
 
 /** The answer for one database. */
 export function answerMarkup(view: AnswerView): Markup {
-  const { text, rows, causes, findings, background } = view
+  const { text, rows, receipts = [], causes, findings, background } = view
   return html`<section class="answer">
     <p class="headline">${text}</p>
-    ${rows.length === 0 ? undefined : table(view)}
+    ${rows.length === 0 ? undefined : table(view)} ${receipts.map(receiptsMarkup)}
     ${nextSteps(view, causes.length === 0 ? undefined : sectionMarkup({ title: 'Cause', items: causes }))}
     ${findings.map(sectionMarkup)}
     ${

@@ -6,6 +6,7 @@ import { mapMarkup } from './html-map.ts'
 import { pictureMarkup } from './html-picture.ts'
 import { faultsText } from './injected-faults.ts'
 import { html, type Markup } from './markup.ts'
+import type { ReceiptsView } from './missed-receipts.ts'
 import { type Table, worstFault } from './opening.ts'
 import { cutLine } from '../base/std/text.ts'
 
@@ -23,7 +24,7 @@ export function openScenarios(summary: RunSummary): Markup | undefined {
   const open = openingViews(summary)
   if (open.length === 0) return answerViews(summary).length === 0 ? worstOfRun(summary) : undefined
   return html`<section>
-    ${open.map(({ result, headline, more, figures, fault, ...next }, at) => {
+    ${open.map(({ result, headline, more, receipts, figures, fault, ...next }, at) => {
       return html`<div class="card ${result.outcome}">
         <p class="soft">
           <span class="word ${result.outcome}"
@@ -34,7 +35,7 @@ export function openScenarios(summary: RunSummary): Markup | undefined {
         <p>
           <b class="headline">${cutLine(headline, REASON_LIMIT)}</b> ${cutLine(more, REASON_LIMIT)}
         </p>
-        ${figuresMarkup(figures)}
+        ${receiptsMarkup(receipts)} ${figuresMarkup(figures)}
         ${nextSteps({ ...next, fault: at < MOST_PICTURES ? fault : undefined })}
       </div>`
     })}
@@ -77,6 +78,26 @@ ${repeat.split(/(?<= )/).map((word) => html`<span>${word}</span>`)}</pre>`
     </div>
     <div>${picture} ${hasRoom ? undefined : map}</div>
   </div>`
+}
+
+export function receiptsMarkup(view: ReceiptsView | undefined): Markup | undefined {
+  if (!view) return undefined
+  const { title, columns, rows, file } = view
+  return html`<h4>${title}</h4>
+    <div class="trials">
+      <table class="numbers whole-words">
+        <tr>
+          ${columns.map((name) => html`<th>${name}</th>`)}
+        </tr>
+        ${rows.map(
+          (cells) =>
+            html`<tr>
+              ${cells.map((cell, at) => html`<td data-name="${columns[at]}">${cell}</td>`)}
+            </tr>`,
+        )}
+      </table>
+    </div>
+    ${file && html`<p><a href="${encodeURI(`./${file}`)}">All of them, as CSV</a></p>`}`
 }
 
 function figuresMarkup({ columns, rows }: Table): Markup | undefined {

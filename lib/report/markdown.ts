@@ -20,6 +20,7 @@ import {
 } from './history/trend-text.ts'
 import type { Trend } from './history/trend.ts'
 import { mapTable } from './map-table.ts'
+import type { ReceiptsView } from './missed-receipts.ts'
 import type { Opening, Table } from './opening.ts'
 import { triesText } from './parts.ts'
 import { cleanText, cutLine } from '../base/std/text.ts'
@@ -86,13 +87,14 @@ export function trendMarkdown(trend: Trend | undefined): string {
 }
 
 function answerBlocks(view: AnswerView): string[] {
-  const { text, columns, rows, causes, findings, background } = view
+  const { text, columns, rows, receipts = [], causes, findings, background } = view
   return [
-    plain(text, ANSWER_LIMIT),
+    ...(text === '' ? [] : [plain(text, ANSWER_LIMIT)]),
     ...tableBlocks({
       columns: ['', ...columns],
       rows: rows.map(({ outcome, cells }) => [MARKS[outcome], ...cells]),
     }),
+    ...receipts.flatMap(receiptsBlocks),
     ...(causes.length === 0 ? [] : sectionBlocks({ title: 'Cause', items: causes })),
     ...nextSteps(view),
     ...findings.flatMap(sectionBlocks),
@@ -118,14 +120,25 @@ function answerItem({ text, fix, code }: AnswerItem): string[] {
   ]
 }
 
-function openingBlocks({ result, headline, more, figures, ...next }: Opening): string[] {
+function openingBlocks({ result, headline, more, receipts, figures, ...next }: Opening): string[] {
   const { outcome, id, title } = result
   return [
     `### ${MARKS[outcome]} ${plain(id)}`,
     plain(title),
     `**${plain(headline, ANSWER_LIMIT)}**${more && ` ${plain(more)}`}`,
+    ...receiptsBlocks(receipts),
     ...tableBlocks(figures),
     ...nextSteps(next),
+  ]
+}
+
+function receiptsBlocks(view: ReceiptsView | undefined): string[] {
+  if (!view) return []
+  const { title, columns, rows, file } = view
+  return [
+    `${plain(title)}:`,
+    ...tableBlocks({ columns: columns.map((name) => plain(name)), rows }),
+    ...(file === undefined ? [] : [`All of them are in ${plain(file)}, beside the report.`]),
   ]
 }
 

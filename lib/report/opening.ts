@@ -11,6 +11,7 @@ import { firstFew } from '../base/std/list-of.ts'
 import { adviceFor, whenOf } from './explain.ts'
 import { longerDowntimeMs } from './fault-numbers.ts'
 import { faultsText } from './injected-faults.ts'
+import { type ReceiptsView, receiptsView } from './missed-receipts.ts'
 
 const MOST_NAMED = 3
 
@@ -26,6 +27,7 @@ export interface Opening {
   readonly headline: string
   /** The rest of the reason; may be empty. */
   readonly more: string
+  readonly receipts: ReceiptsView | undefined
   /** The values that broke their limits. */
   readonly figures: Table
   readonly advice: readonly string[]
@@ -75,6 +77,7 @@ export function openingOf(result: ScenarioResult, summary: RunSummary): Opening 
     result,
     headline: isPlain ? `${result.foreign ? `${result.errorClass}: ` : ''}${first}` : headline,
     more: [more, ...note].join(' ').trim(),
+    receipts: receiptsView(result, summary),
     figures: {
       columns: ['where', 'what', 'measured', 'limit'],
       rows: brokenLimits(result).map((one) => [

@@ -14,6 +14,7 @@ import { measuresOf, openResults, outcomeOfRun, whenOf } from './explain.ts'
 import { hadDowntime } from './fault-numbers.ts'
 import { isUnfinished } from './missing-result.ts'
 import { mapTable } from './map-table.ts'
+import type { ReceiptsView } from './missed-receipts.ts'
 import type { Opening, Table } from './opening.ts'
 import { triesText } from './parts.ts'
 import {
@@ -188,7 +189,8 @@ function limitsLine(result: ScenarioResult): string | undefined {
 
 /** All about a failed or unknown scenario, in the order of every report. */
 function openingLines(
-  { result, headline, more, figures, ...next }: Opening,
+  { result, headline, more, receipts, figures, ...next }: Opening,
+  reportDir: string,
   style: LineStyle,
 ): string[] {
   const [mark, colour] = MARKS[result.outcome]
@@ -196,10 +198,27 @@ function openingLines(
   return [
     ...markedLines(mark, text, style, { indent: 2, mark: colour, text: colour }),
     ...(more === '' ? [] : markedLines('', more.slice(0, MAX_TEXT), style, { indent: 4 })),
+    ...receiptsLines(receipts, reportDir, style),
     ...apart(tableLines(figures, 4, style)),
     ...nextSteps(next, 4, style),
     ...apart([...checkLines(result, style), ...figureLines(result, style)]),
   ]
+}
+
+function receiptsLines(
+  view: ReceiptsView | undefined,
+  reportDir: string,
+  style: LineStyle,
+): string[] {
+  if (!view) return []
+  return apart([
+    ...markedLines('', `${view.title}:`, style, { indent: 4, text: 'bold' }),
+    ...tableLines(view, 4, style),
+    // Not wrapped: a path that is broken can't be opened.
+    ...(view.file === undefined
+      ? []
+      : [`    all of them: ${cleanLine(join(reportDir, view.file))}`]),
+  ])
 }
 
 /** The advice, the command to paste, and the map of the zones. */
@@ -231,7 +250,9 @@ function checkLines(result: ScenarioResult, style: LineStyle): string[] {
   const lines: string[] = []
   for (const one of evidence.slice(0, MAX_EVIDENCE)) {
     const isReason = one.summary === reason
-    if (isReason && (!one.data || one.measures || one.verdict !== 'false')) continue
+    // The table of receipts says better what the data would.
+    if (isReason && (!one.data || one.measures || result.missedReceipts || one.verdict !== 'false'))
+      continue
     const isRepeated = evidence.filter(({ check }) => check === one.check).length > 1
     lines.push(
       ...evidenceLines(
@@ -293,7 +314,7 @@ export function summaryLines(summary: RunSummary, reportDir: string, style: Line
     lines.push(...markedLines('!', text, style, { indent: 2, mark: 'yellow' }))
   const open = unexplainedResults(summary)
   if (open.length > 0) lines.push(paint('Failed or unknown:', 'bold', style))
-  const blocks = openingViews(summary).map((opening) => openingLines(opening, style))
+  const blocks = openingViews(summary).map((opening) => openingLines(opening, reportDir, style))
   lines.push(...blocks.flatMap((block, at) => (at === 0 ? block : apart(block))))
   for (const result of openResults(summary.results).filter((one) => !open.includes(one))) {
     const told = [
@@ -319,16 +340,16 @@ export function summaryLines(summary: RunSummary, reportDir: string, style: Line
   lines.push(...markedLines(mark, verdict, style, { mark: colour, text: 'bold' }))
   for (const note of notes) lines.push(...markedLines('', note, style, { indent: 2 }))
   for (const view of [...answerViews(summary), ...closingViews(summary)])
-    lines.push(...answerLines(view, style), '')
+    lines.push(...answerLines(view, reportDir, style), '')
   // Not wrapped: a path that is broken can't be opened.
   lines.push(`  report: ${cleanLine(join(reportDir, 'report.html'))}`)
   lines.push(countsLine(countOutcomes(summary.results)))
   return lines
 }
 
-function answerLines(view: AnswerView, style: LineStyle): string[] {
-  const { text, columns, rows, causes, findings, background } = view
-  const lines = markedLines('', text, style, { indent: 2 })
+function answerLines(view: AnswerView, reportDir: string, style: LineStyle): string[] {
+  const { text, columns, rows, receipts = [], causes, findings, background } = view
+  const lines = text === '' ? [] : markedLines('', text, style, { indent: 2 })
   const aligned = aligner(
     columns,
     rows.map(({ cells }) => cells),
@@ -339,6 +360,7 @@ function answerLines(view: AnswerView, style: LineStyle): string[] {
   }
   return [
     ...lines,
+    ...receipts.flatMap((one) => receiptsLines(one, reportDir, style)),
     ...sectionLines(causes.length === 0 ? [] : [{ title: 'Cause', items: causes }], style),
     ...nextSteps(view, 2, style),
     ...sectionLines([...findings, ...background], style),

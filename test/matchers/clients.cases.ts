@@ -180,6 +180,14 @@ const stalled = of((checks) =>
   checks.toHaveStalledIn(ZONES, { phase: 'during', minMs: 8000, maxMs: 12_000 }),
 )
 const lostNothing = of((checks) => checks.toHaveLostNothing({ minAcknowledged: 0 }))
+const fresh = of((checks) => checks.toHaveHadFreshReads({ maxAgeMs: 10_000 }))
+/** A replica lacks the first id, which was acknowledged at 1.5 s. */
+const lagsUntil = (second: number) => ({
+  records: [
+    ...kept.records,
+    { ...lastRead(IDS.slice(1)), sentNs: second * S, doneNs: (second + 5) * S },
+  ],
+})
 const lostAllowed = of((checks) => checks.toHaveLostNoMoreThanAllowed())
 const measured = of((checks) => checks.toHaveTheirLossMeasured())
 const money = of((checks) => checks.toHaveKeptTheirMoney())
@@ -273,6 +281,11 @@ export const cases: Cases = {
     lostNothing('true', /30/, kept),
     lostNothing('false', /1 of 30/, oneLost),
     lostNothing('empty', /nothing to look at|acknowledged/, nothing),
+  ],
+  'ClientsExpectations.toHaveHadFreshReads': [
+    fresh('true', /1 of 2 reads were behind/, lagsUntil(11.5)),
+    fresh('false', /up to 11 s old \(limit: 10 s\)/, lagsUntil(12.5)),
+    fresh('empty', /No read was answered/, { records: inserts() }),
   ],
   'ClientsExpectations.toHaveLostNoMoreThanAllowed': [
     lostAllowed('true', /30/, kept),

@@ -137,7 +137,7 @@ test.for<[string, Case, RegExp]>([
   [
     'a replica that applies nothing',
     { lags: true, waitSeconds: 8, holdSeconds: 40 },
-    /^fail The reads were served steadily until about 30 s/,
+    /^fail \d+ reads got old data, .* steadily until about 30 s/,
   ],
   [
     'a hold that the cluster forbids',

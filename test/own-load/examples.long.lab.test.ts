@@ -4,41 +4,20 @@ import { mkdtempDisposable, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
-import { receiptsIn } from '../../lib/base/model/operation.ts'
 import { cassandraAccess } from '../../lib/databases/cassandra/driver/access.ts'
 import { startNode } from '../../lib/databases/cassandra/driver/testing/real-node.ts'
 import { cassandraFacts } from '../../lib/databases/cassandra/facts.ts'
 import { mysqlFacts } from '../../lib/databases/mysql/facts.ts'
 import { postgresqlFacts } from '../../lib/databases/postgresql/facts.ts'
-import { newLoadName } from '../../lib/runner/scenario/clients/clients-load.ts'
-import { type BundledDatabase, HTTP_DRIVER } from '../../lib/traffic/agent/bundle.ts'
-import type { OperationAccess } from '../../lib/traffic/driver/client/access.ts'
+import { HTTP_DRIVER } from '../../lib/traffic/agent/bundle.ts'
 import { loadDriver } from '../../lib/traffic/driver/load-driver.ts'
 import { freeAddress } from '../../lib/traffic/driver/testing/lab-image.ts'
-import { checkDurability } from '../../lib/verdict/checkers/durability.ts'
-import { LocalClients } from './local-clients.ts'
 import { accessTo, startMysql, startPostgresql } from './servers.ts'
+import { through } from './through.ts'
 import { tryOut } from './try-out.ts'
 
 const example = (path: string): string => join(import.meta.dirname, '../../examples', path)
 const UUID = /[\da-f-]{36}/
-
-/** Two clients write before and after a fault. */
-async function through(
-  bundled: BundledDatabase,
-  access: OperationAccess,
-  fault: (clients: LocalClients) => Promise<unknown>,
-) {
-  await using clients = new LocalClients(access, { name: newLoadName(), zones: ['a', 'b'] })
-  await clients.start(bundled)
-  await clients.untilWritten(20)
-  await fault(clients)
-  await clients.untilWritten(100)
-  const records = await clients.stop()
-  const { summary, evidence } = checkDurability(records, { clockUncertaintyNs: 1e8 })
-  const receipts = receiptsIn(records).map(({ receipt }) => receipt)
-  return { summary, records, receipts, lost: evidence.lostAcknowledged?.count }
-}
 
 /** @param listed what the database's own client has printed */
 function expectExactLoss(
@@ -47,7 +26,7 @@ function expectExactLoss(
 ): void {
   const gone = receipts.filter((receipt) => !listed.includes(UUID.exec(receipt)?.[0] ?? ''))
   expect(lost).toBe(gone.length)
-  expect(gone).toContain(/ lost: Receipt (\S+), inserted/.exec(summary)?.[1])
+  expect(gone).toContain(/ has the receipt (\S+), and was/.exec(summary)?.[1])
 }
 
 test('MySQL: orders outlast a crash, and reused ids hide no loss', async () => {

@@ -16,7 +16,10 @@ import type { OperationAccess } from '../../lib/traffic/driver/client/access.ts'
 import { freeAddress } from '../../lib/traffic/driver/testing/lab-image.ts'
 import { finalSetReads, setSchedules } from '../../lib/traffic/workloads/set.ts'
 import { finalSweepReads, sweepSchedules } from '../../lib/traffic/workloads/sweep.ts'
-import { withoutReusedReceipts } from '../../lib/verdict/checkers/receipts.ts'
+import {
+  withLinesOfErrors,
+  withReusedReceiptsMissed,
+} from '../../lib/runner/scenario/clients/own-load-records.ts'
 
 const nowNs = (): number => Math.round(performance.now() * 1e6)
 
@@ -35,6 +38,7 @@ export class LocalClients implements AsyncDisposable {
   readonly #ports = new Map<string, number>()
   #dir = ''
   #fleet!: AgentFleet
+  #bundled!: BundledDatabase
 
   constructor(access: OperationAccess, load: LocalLoad) {
     this.#access = access
@@ -44,6 +48,7 @@ export class LocalClients implements AsyncDisposable {
   /** Starts the agents, tries the team's load, and lets them begin. */
   async start(bundled: BundledDatabase): Promise<void> {
     const { zones, sets } = this.#load
+    this.#bundled = bundled
     this.#dir = await mkdtemp(join(tmpdir(), 'zonefall-agents-'))
     await writeFile(join(this.#dir, 'agent.mjs'), gunzipSync(await bundleAgent(bundled)))
     const receipts = new ReceiptLog()
@@ -101,8 +106,8 @@ export class LocalClients implements AsyncDisposable {
     await fleet.start()
     await fleet.allDone()
     await fleet.stop()
-    const records = fleet.histories().flatMap((history) => history.records)
-    return records.map(withoutReusedReceipts(records))
+    const histories = withReusedReceiptsMissed(fleet.histories())
+    return (await withLinesOfErrors(histories, this.#bundled)).flatMap(({ records }) => records)
   }
 
   async [Symbol.asyncDispose](): Promise<void> {

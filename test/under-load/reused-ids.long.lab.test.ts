@@ -9,8 +9,11 @@ test(
     const evidence = JSON.stringify(promotion?.evidence)
     const [, orders, tickets] = /mysql lacks (\d+) orders and (\d+) tickets/.exec(evidence) ?? []
     expect(evidence).toMatch(
-      new RegExp(String.raw`"${orders} of \d+ acknowledged writes were lost: Receipt \{`),
+      new RegExp(
+        String.raw`"${orders} of \d+ acknowledged writes were lost\. The first has the receipt \{`,
+      ),
     )
-    expect(promotion?.reason).toMatch(new RegExp(`^${tickets} of .* given to a later write too`))
+    expect(promotion?.reason).toMatch(new RegExp(`^${tickets} of `))
+    expect(promotion?.missedReceipts?.lost).toBe(Number(orders) + Number(tickets))
   },
 )

@@ -114,6 +114,7 @@ export const SECONDS: Readonly<Record<string, number>> = {
   'test/nights/nights.long.lab.test.ts': 1200,
   'test/on-call/on-call.long.lab.test.ts': 1500,
   'test/own-load/examples.long.lab.test.ts': 140,
+  'test/own-load/receipts.long.lab.test.ts': 100,
   'test/own-load/sql.long.lab.test.ts': 85,
   'test/under-load/reused-ids.long.lab.test.ts': 180,
   'test/under-load/weak-passes.long.lab.test.ts': 1020,

@@ -88,6 +88,22 @@ export const foundValueSchema = z.object({
 })
 export type FoundValue = z.infer<typeof foundValueSchema>
 
+/** A row that a team's `find` has returned in place of a write's receipt. Its values are text for people. */
+export const otherRowSchema = z.object({
+  /** The id of the write. */
+  value: z.string(),
+  row: z.string(),
+  differences: z
+    .array(z.object({ field: z.string(), given: z.string(), stored: z.string() }))
+    .readonly(),
+  /**
+   * Set if the database may merely have trimmed or rounded the write's values. The read then lists the id
+   * as found, and the verdict is unknown. Otherwise it lists the id as missed.
+   */
+  isAltered: z.literal(true).exactOptional(),
+})
+export type OtherRow = z.infer<typeof otherRowSchema>
+
 /** The error of an operation that has no record of its own. */
 export const NO_RECORD = 'no-record'
 
@@ -110,6 +126,10 @@ export const operationRecordSchema = plannedOperationSchema.extend({
    * an id that it has neither found nor missed, because its client did not know that receipt yet.
    */
   missed: z.array(z.string()).readonly().exactOptional(),
+  /** For such a read: the rows that match no receipt, each with the write that it is most like. */
+  otherRows: z.array(otherRowSchema).readonly().exactOptional(),
+  /** Where a team's `find` threw, as places in the agent's bundle. The harness moves the line into `error`. */
+  stack: z.string().exactOptional(),
   /** For an acknowledged write of a team's own load: what it returned, as JSON. */
   receipt: z.string().exactOptional(),
   /** Set if a later write has got the same receipt. */
@@ -129,7 +149,16 @@ export type OperationRecord = z.infer<typeof operationRecordSchema>
 /** The client's answer about an operation: how it ended, without its times. */
 export type OperationAnswer = Pick<
   OperationRecord,
-  'outcome' | 'error' | 'warning' | 'found' | 'missed' | 'receipt' | 'coordinator' | 'pinned'
+  | 'outcome'
+  | 'error'
+  | 'stack'
+  | 'warning'
+  | 'found'
+  | 'missed'
+  | 'otherRows'
+  | 'receipt'
+  | 'coordinator'
+  | 'pinned'
 >
 
 /** Whether nobody knows what became of it. A client that was refused or cut off has a record. */

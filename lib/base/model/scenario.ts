@@ -2,6 +2,7 @@ import { z } from 'zod'
 import { TIERS } from './choices.ts'
 import { type CustomFault, customFaultSchema } from './custom-fault.ts'
 import { faultNumbersSchema } from './fault-numbers.ts'
+import { missedReceiptsSchema } from './missed-receipts.ts'
 import { riskSchema } from './risk.ts'
 import { skipSchema, withSkipKind } from './skip.ts'
 import { capabilitiesSchema } from './target.ts'
@@ -227,6 +228,8 @@ export const scenarioResultSchema = withTitle(
       evidence: z.array(evidenceSchema).readonly(),
       /** The effects of its faults, one entry for each fault. Absent if it injected none. */
       numbers: z.array(faultNumbersSchema).readonly().exactOptional(),
+      /** For a team's own load: the writes that were lost or altered. Absent if there are none. */
+      missedReceipts: missedReceiptsSchema.exactOptional(),
       /** Only for the scenarios of `eachZone()`, and only if they came as far as their fault. */
       zoneTest: zoneTestSchema.exactOptional(),
       /** The `DOWNTIME_METHOD` of the release that ran it. Absent before 0.6.0. */
@@ -271,3 +274,6 @@ export const RATE_EVIDENCE = 'the rate of the clients'
 
 /** The `check` of the evidence that says why `--hold` has not prolonged a fault. */
 export const HOLD_EVIDENCE = 'the effect of --hold'
+
+/** The name of the evidence which says how old the reads were. */
+export const STALENESS_EVIDENCE = 'how old was what replicas showed'

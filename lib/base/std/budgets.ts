@@ -152,6 +152,8 @@ export const BUDGETS = {
   workerStops: 10_000,
   /** Clients in the zones to have some operations acknowledged, a few seconds' worth. */
   clientsServed: 60_000,
+  /** The clients' last reads to be answered, if some were not at the first try. */
+  lastReads: 60_000,
   /** Clients to be served steadily again. It is longer than the default limit on downtime. */
   clientsSteady: 160_000,
   /** The hold of a fault to end. No hold is longer than 15 minutes. */

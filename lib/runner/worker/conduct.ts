@@ -2,6 +2,7 @@ import { basename, join } from 'node:path'
 import { InconclusiveError, ScenarioTimeoutError, UnmetNeedError } from '../../base/model/errors.ts'
 import type { FaultNumbers } from '../../base/model/fault-numbers.ts'
 import { FREEZE_EVIDENCE } from '../../base/model/freeze.ts'
+import type { MissedReceipt, MissedReceipts } from '../../base/model/missed-receipts.ts'
 import type { Risk } from '../../base/model/risk.ts'
 import {
   DOWNTIME_METHOD,
@@ -11,6 +12,7 @@ import {
 } from '../../base/model/scenario.ts'
 import { CONSOLE, FAILED, SPOILED } from '../../base/model/timeline.ts'
 import type { ZoneTest } from '../../base/model/zone-trial.ts'
+import { keepMissedReceipts } from '../../report/missed-receipts.ts'
 import { readNumbers } from '../../report/read-numbers.ts'
 import { isAbandoned } from '../../base/std/deadline.ts'
 import { slug } from '../../base/std/ids.ts'
@@ -50,6 +52,8 @@ export interface ScenarioControl {
   lastFaultMs?(): number
   /** Adds a trial of a zone to the result. The trial has judged the goals already. A failed one counts at once. */
   zoneTest(test: ZoneTest): void
+  /** Adds the lost and altered writes of a team's load to the result. */
+  missedReceipts?(found: readonly MissedReceipt[]): void
   /** Keeps what is known before a trial's fault, in case the trial gives no `zoneTest`. */
   risks?(found: readonly Risk[]): void
   /** Notes the risks of the manifests. A pass names the high ones that it has not tested. */
@@ -101,6 +105,7 @@ export async function conductScenario(
       faults,
     })
   let zoneTest: ZoneTest | undefined
+  let missedReceipts: MissedReceipts | undefined
   let risks: readonly Risk[] | undefined
   let risksToTest: readonly Risk[] = []
   let thrown: { readonly error: unknown } | undefined
@@ -128,6 +133,7 @@ export async function conductScenario(
         ...(details && { details }),
         evidence: asJudged({ evidence, faults }),
         ...(numbers.length === 0 ? {} : { numbers }),
+        ...(missedReceipts && { missedReceipts }),
         ...(zoneTest ? { zoneTest } : risks && { risks }),
         ...(untested.length > 0 && { untestedRisks: untested }),
         downtimeMethod: DOWNTIME_METHOD,
@@ -171,6 +177,7 @@ export async function conductScenario(
     const faultUndos: (() => Promise<void>)[] = []
     const whenHealed: (() => Promise<void>)[] = []
     const lastChecks: (() => void)[] = []
+    const receipts: (readonly MissedReceipt[])[] = []
     // What a body sees after its time limit may be the heal, or the next scenario.
     const control: ScenarioControl = {
       run,
@@ -195,6 +202,7 @@ export async function conductScenario(
       },
       undoAtEnd: (undo) => void faultUndos.unshift(undo),
       whenHealed: (work) => void whenHealed.push(work),
+      missedReceipts: (found) => void (isAbandoned() || receipts.push(found)),
       risks: (found) => void (risks = found),
       risksToTest: (found) => void (risksToTest = found),
       beforeVerdict: (check) => void lastChecks.push(check),
@@ -241,6 +249,7 @@ export async function conductScenario(
       if (!thrown) verdict = outcomeOfError(failures)
       thrown ??= { error: failures }
     }
+    missedReceipts = await keepMissedReceipts(run.dir, info.id, redactData(receipts.flat()))
     const numbers = await measureFaults(run, info, startedAtMs, asJudged({ evidence, faults }))
     if (verdict.outcome === 'pass') {
       // A callback that the body did not await may have added evidence during the clean-up.

@@ -47,13 +47,16 @@ export function bundleAgent(database: BundledDatabase): Promise<Buffer> {
   return bundle
 }
 
-/** The innermost line of the team's own files in a stack from an agent, as `orders.load.ts:7`. */
-export async function lineInLoad(
-  database: BundledDatabase,
-  stack: string,
-): Promise<string | undefined> {
+/** Finds the innermost line of the team's own files in a stack from an agent, as `orders.load.ts:7`. */
+export type LineFinder = (stack: string) => string | undefined
+
+export async function linesInLoad(database: BundledDatabase): Promise<LineFinder> {
   const { map } = await link(database, 'hidden')
   const sources = new SourceMap(JSON.parse(map?.toString() ?? '{}'))
+  return (stack) => lineIn(sources, stack)
+}
+
+function lineIn(sources: SourceMap, stack: string): string | undefined {
   for (const [, line, column] of stack.matchAll(/agent\.mjs:(\d+):(\d+)/g)) {
     const origin = sources.findOrigin(Number(line), Number(column))
     if (!('fileName' in origin)) continue

@@ -26,11 +26,8 @@ export interface LastReadOptions extends LoadOptions {
   readonly readsPerSecond?: number
 }
 
-/** A read of all ids in a set, or in a bank's ledger. */
-export interface SetRead {
-  readonly kind: 'read-set' | 'read-ledger'
-  readonly key: string
-}
+/** A read of all ids in a set or in a bank's ledger, or of a bank's accounts. */
+export type SetRead = Pick<PlannedOperation, 'kind' | 'key'>
 
 /** The pause before the last reads. Nobody looks for a write that is acknowledged after them. */
 const SETTLE_MS = 5_000

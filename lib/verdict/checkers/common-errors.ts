@@ -9,7 +9,14 @@ export function commonErrorsIn(records: readonly OperationRecord[]): string[] {
   )
 }
 
-/** The same for errors with their counts. An error may come several times. */
+/** Says that reads were answered with old data, which no error shows; nothing if none was. */
+export function staleReadsIn(records: readonly OperationRecord[]): string[] {
+  const { length } = records.filter(({ stale }) => stale)
+  if (length === 0) return []
+  return [`${length} ${length === 1 ? 'read' : 'reads'} got old data, which counts as downtime.`]
+}
+
+/** As `commonErrorsIn`, for errors with their counts. An error may come several times. */
 export function commonErrorsText(errors: readonly (readonly [string, number])[]): string[] {
   const counts = new Map<string, number>()
   for (const [error, count] of errors) counts.set(error, (counts.get(error) ?? 0) + count)

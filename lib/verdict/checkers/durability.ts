@@ -1,6 +1,7 @@
 import type { OperationRecord } from '../../base/model/operation.ts'
 import type { Judgement } from '../../base/model/verdict.ts'
 import {
+  type Finding,
   findingsOf,
   judge,
   MAX_NAMED,
@@ -8,7 +9,9 @@ import {
   type Quantiles,
   quantilesMs,
 } from './findings.ts'
-import { collectSets, type Fate, fateOf } from './set-elements.ts'
+import { commonErrorsIn } from './common-errors.ts'
+import { alteredSentences, type MissedWrite, missedWrites } from './missed-receipts.ts'
+import { collectSets, type Fate, fateOf, type SetReads } from './set-elements.ts'
 
 export interface DurabilityOptions {
   /** The largest difference between any client's clock and the common one. */
@@ -51,6 +54,8 @@ export type DurabilityEvidence = {
   }
   /** The number of sets that have acknowledged ids, but no answered last read. */
   readonly unreadSets?: number
+  /** The number of writes of a team's load whose rows the database may have trimmed or rounded. */
+  readonly altered?: number
   readonly details: readonly string[]
 }
 
@@ -84,19 +89,20 @@ type Kind =
  *
  * The verdict is false when ids are lost, duplicated or unexpected, or stale unless that is
  * tolerated. It is unknown when acknowledged ids were never read, when a set has no answered last
- * read, or when a clock is not known. An `info` insert may show or not.
+ * read, when a row was altered, or when a clock is not known. An `info` insert may show or not.
  * Linear in the size of the history, except for sorting the reads.
  */
 export function checkDurability(
   history: Iterable<OperationRecord>,
   options: DurabilityOptions,
-): Judgement<DurabilityEvidence> {
+): Judgement<DurabilityEvidence> & { readonly missed: readonly MissedWrite[] } {
+  const records = [...history]
   const { clockUncertaintyNs, stale = 'forbidden', minAcknowledged = 1 } = options
   const apartNs = 2 * clockUncertaintyNs
   const isTelling = options.readsMayLag
     ? ({ latest }: OperationRecord): boolean => latest === true
     : (): boolean => true
-  const sets = collectSets(history, isTelling)
+  const sets = collectSets(records, isTelling)
   const counts = { attempted: 0, acknowledged: 0, failed: 0, indeterminate: 0, reads: 0 }
   const fates: Record<Kind, Fate[]> = {
     stable: [],
@@ -108,14 +114,14 @@ export function checkDurability(
     recovered: [],
     ambiguous: [],
   }
-  const unread = new Set<string>()
+  const unread = new Map<string, SetReads>()
   for (const { reads, elements } of sets) {
     counts.reads += reads.records.length
     for (const element of elements.values()) {
       const outcome = element.insert?.outcome
       if (outcome !== undefined) counts.attempted += 1
       if (outcome === 'ok') counts.acknowledged += 1
-      if (outcome === 'ok' && !reads.isReadAtEnd) unread.add(reads.key)
+      if (outcome === 'ok' && !reads.isReadAtEnd) unread.set(reads.key, reads)
       if (outcome === 'fail') counts.failed += 1
       if (outcome === 'info') counts.indeterminate += 1
       const fate = fateOf(element, reads, apartNs)
@@ -127,12 +133,17 @@ export function checkDurability(
   const lostAcknowledged = lost.filter(({ element }) => element.insert?.outcome === 'ok')
   const vanished = lost.filter(({ element }) => element.insert?.outcome !== 'ok')
   const tell = sentences(options.faultNs)
+  const missed = missedWrites(
+    records,
+    lostAcknowledged.flatMap(({ element }) => element.insert ?? []),
+  )
+  const altered = missed.filter(({ isLost }) => !isLost).length
   const wrong = [
     ...findingsOf(
       lostAcknowledged,
       `${lostAcknowledged.length} of ${acknowledged} acknowledged writes ${lostAcknowledged.length === 1 ? 'was' : 'were'} lost`,
       tell.lost,
-    ),
+    ).map((finding) => withReceipts(finding, missed, options.faultNs)),
     ...findingsOf(vanished, `${ids(vanished.length)} that reads had found disappeared`, tell.lost),
     ...findingsOf(
       unexpected,
@@ -156,7 +167,9 @@ export function checkDurability(
       : []),
     ...(reads === 0 ? ['No read of the written ids was answered, so a loss would not show.'] : []),
     ...(reads === 0 ? [] : neverRead.slice(0, 1).map(tell.neverRead(neverRead.length))),
-    ...(neverRead.length > 0 || unread.size === 0 ? [] : [tell.unread([...unread])]),
+    ...(neverRead.length > 0 || unread.size === 0 ? [] : [tell.unread([...unread.keys()])]),
+    ...commonErrorsIn([...unread.values()].flatMap(({ failedAtEnd }) => failedAtEnd)),
+    ...alteredSentences(missed),
     ...ambiguous.slice(0, 1).map(tell.ambiguous),
     ...(Number.isFinite(clockUncertaintyNs)
       ? []
@@ -165,11 +178,33 @@ export function checkDurability(
   const late = fates.stale.length === 0 ? '' : `; ${ids(fates.stale.length)} showed late`
   const more =
     fates.recovered.length === 0 ? '' : `, and ${fates.recovered.length} that were not acknowledged`
-  const summary = `All ${acknowledged} acknowledged inserts of ${attempted} are there in ${reads} reads${more}${late}.`
-  return judge(wrong, unknown, summary, {
+  const summary = `All ${acknowledged} acknowledged inserts of ${attempted} are there in ${reads} reads${more}${late}.${sharedText(records)}`
+  const judgement = judge(wrong, unknown, summary, {
     ...seenOf(counts, fates),
     ...(unread.size === 0 ? {} : { unreadSets: unread.size }),
+    ...(altered === 0 ? {} : { altered }),
   })
+  return { ...judgement, missed }
+}
+
+/** Nothing proves that both of two overlapping writes with one receipt are there. */
+function sharedText(records: readonly OperationRecord[]): string {
+  const receipts = records.flatMap(({ receipt }) => receipt ?? [])
+  const shared = receipts.length - new Set(receipts).size
+  if (shared === 0) return ''
+  return ` ${shared} got the same receipt as a write that overlapped, so one row answers for both.`
+}
+
+/** The reports have a table of a team's receipts, so the sentence names only the first one. */
+function withReceipts(
+  finding: Finding,
+  [first]: readonly MissedWrite[],
+  faultNs: number | undefined,
+): Finding {
+  if (!first?.isLost) return finding
+  const { receipt, zone, doneNs } = first.write
+  const more = `The first has the receipt ${receipt}, and was acknowledged in ${zone} ${momentText(doneNs, faultNs)}.`
+  return { ...finding, more }
 }
 
 function kindsOf({ element, missedBy }: Fate, apartNs: number): Kind[] {

@@ -6,6 +6,8 @@ export interface Finding {
   readonly headline: string
   /** One sentence for each anomaly, only for the first ones; at least one. */
   readonly details: readonly string[]
+  /** A sentence that follows the headline, in place of the first detail. */
+  readonly more?: string
 }
 
 /**
@@ -39,7 +41,9 @@ export function judge<Seen extends object>(
   const verdict = wrong.length > 0 ? 'false' : unknown.length > 0 ? 'unknown' : 'true'
   const said = {
     true: [summary],
-    false: wrong.map(({ headline, details }) => `${headline}: ${details[0] ?? ''}`),
+    false: wrong.map(({ headline, details, more }) =>
+      more === undefined ? `${headline}: ${details[0] ?? ''}` : `${headline}. ${more}`,
+    ),
     unknown,
   }[verdict]
   const details = wrong.flatMap((finding) => finding.details)

@@ -14,7 +14,12 @@ const X = write(0, 'x', '{"id":7}')
 
 test.for<[string, OperationRecord[], string, RegExp]>([
   ['was not known to an early read', [read(5, []), read(9, ['x'])], 'true', /All 1/],
-  ['is missed', [read(5, ['x']), read(9, [], ['x'])], 'false', /lost: Receipt \{"id":7\}/],
+  [
+    'is missed',
+    [read(5, ['x']), read(9, [], ['x'])],
+    'false',
+    /lost\. The first has the receipt \{"id":7\}/,
+  ],
   ['is missed, and then forgotten', [read(5, [], ['x']), read(9, [])], 'false', /lost/],
   ['is missed for a while', [read(5, [], ['x']), read(7, []), read(9, ['x'])], 'false', /Stale/],
   ['is never looked for', [read(9, [])], 'unknown', /never looked for/],
@@ -23,7 +28,7 @@ test.for<[string, OperationRecord[], string, RegExp]>([
     'is given again in another set',
     [read(2, ['x']), write(5, 'y', '{"id":7}', 'l'), read(9, ['x']), read(9, ['y'], [], 'l')],
     'false',
-    /^1 of 2 .* given to a later write too/,
+    /^1 of 2 /,
   ],
   [
     'is given three times',
@@ -59,4 +64,100 @@ test('a read still misses its other receipts if one is given again', () => {
 test('without a reused receipt, the ids of a read are not searched', () => {
   const unread = Object.defineProperty(read(9, []), 'found', { get: () => expect.unreachable() })
   expect(Object.is(withoutReusedReceipts([X])(unread), unread)).toBe(true)
+})
+
+/** The writes with one receipt that count as lost. Each has its id, its times, and its server. */
+function reusedOf(
+  writes: readonly (readonly [string, number, number, string?])[],
+  { uncertaintyNs = 0, firstServers = ['one'] } = {},
+): (string | undefined)[] {
+  const first = Array.from({ length: 50 }, (_, at) => ({
+    ...write(-100 + at, `f${at}`, `${at}`),
+    coordinator: firstServers[at % firstServers.length]!,
+  }))
+  const equal = writes.map(([value, sentNs, doneNs, coordinator = 'one']) =>
+    record({ kind: 'insert', value, sentNs, doneNs, coordinator, receipt: '"same"' }),
+  )
+  const all = [...equal, ...first]
+  const corrected = all.map(withoutReusedReceipts(all, uncertaintyNs))
+  return corrected.filter(({ reused }) => reused).map(({ value }) => value)
+}
+
+test('equal receipts of writes that overlapped prove no loss', () => {
+  const x = ['x', 0, 10] as const
+  expect(reusedOf([x, ['y', 10, 20]])).toEqual([])
+  expect(reusedOf([x, ['y', 11, 20]])).toEqual(['x'])
+  expect(reusedOf([x, ['y', 14, 20]], { uncertaintyNs: 2 })).toEqual([])
+  expect(reusedOf([x, ['y', 15, 20]], { uncertaintyNs: 2 })).toEqual(['x'])
+})
+
+test('a slow write that overlaps two others hides no loss between them', () => {
+  expect(
+    reusedOf([
+      ['x', 0, 10],
+      ['slow', 5, 30],
+      ['z', 20, 31],
+    ]),
+  ).toEqual(['x'])
+})
+
+test('equal receipts of two primaries prove a loss even if they overlapped', () => {
+  const writes = [
+    ['x', 0, 10, 'one'],
+    ['y', 5, 20, 'two'],
+  ] as const
+  expect(reusedOf(writes)).toEqual(['x'])
+  expect(reusedOf(writes, { firstServers: ['one', 'two'] })).toEqual([])
+})
+
+const ROW = {
+  value: 'x',
+  row: '{ a: 1 }',
+  differences: [{ field: 'a', given: '1.2', stored: '1' }],
+}
+const ALTERED = { ...read(5, ['x']), otherRows: [{ ...ROW, isAltered: true as const }] }
+const check = (...history: OperationRecord[]) => checkDurability(history, { clockUncertaintyNs: 0 })
+
+test('an altered row is no loss and no pass, and the verdict names its field', () => {
+  expect(check(X, ALTERED)).toMatchObject({
+    verdict: 'unknown',
+    summary: expect.stringMatching(/trimmed or rounded 1 write, .* a is 1, not 1\.2\./),
+    evidence: { altered: 1, counts: { lost: 0 } },
+    missed: [{ write: X, isLost: false, other: ROW }],
+  })
+})
+
+test('an altered row that then goes is lost', () => {
+  expect(check(read(9, [], ['x']), X, ALTERED)).toMatchObject({
+    verdict: 'false',
+    missed: [{ isLost: true, other: undefined }],
+  })
+})
+
+test('a lost write comes first, with the row that find has last returned for it', () => {
+  const y = write(2, 'y', '8')
+  const reused = { ...ROW, value: 'y', row: 'last' }
+  const early = { ...read(4, ['x'], ['y']), otherRows: [{ ...reused, row: 'early' }] }
+  const last = { ...ALTERED, missed: ['y'], otherRows: [...ALTERED.otherRows, reused] }
+  const { missed, summary } = check(X, y, last, early)
+  expect(missed).toMatchObject([{ write: y, other: reused }, { write: X }])
+  expect(summary).toMatch(/^1 of 2 acknowledged writes was lost\. The first has the receipt 8,/)
+})
+
+test('a write that was found again is not among the missed ones', () => {
+  expect(check(X, { ...read(5, [], ['x']), otherRows: [ROW] }, read(9, ['x'])).missed).toEqual([])
+})
+
+test('the errors of the last reads are told', () => {
+  const error = 'your find threw "order 7 not found" at strict.load.ts:6'
+  const failed = record({ kind: 'read-set', sentNs: 9, doneNs: 10, outcome: 'info', error })
+  const answered = { ...read(9, [], [], 'other'), process: 'b' }
+  expect(check(X, failed, answered).summary).toContain(`1 × ${error}.`)
+  expect(check(X, failed, { ...read(9, ['x']), process: 'b' }).verdict).toBe('true')
+})
+
+test('a pass says how many writes shared a receipt', () => {
+  const twin = write(0, 'y', '{"id":7}')
+  expect(check(X, twin, read(9, ['x', 'y'])).summary).toMatch(/^All 2 .* 1 got the same receipt/)
+  expect(check(X, read(9, ['x'])).summary).toMatch(/1 reads\.$/)
 })

@@ -1,22 +1,35 @@
-import type { OperationRecord } from '../../base/model/operation.ts'
+import type { OperationRecord, OtherRow } from '../../base/model/operation.ts'
+
+/** If one server has acknowledged so many first writes, the database has one primary at a time. */
+const TELLING_WRITES = 50
 
 /**
  * A promoted replica gives out the ids of lost writes again, and one row then answers for two writes.
  * So once a receipt was given again, no read counts as having found the earlier write.
+ * Two writes that overlap may both read back the same state, such as a counter's. Their equal receipts
+ * prove a loss only if two primaries gave them.
  *
  * @param history that of all clients
  * @returns a function that corrects one record of it
  */
 export function withoutReusedReceipts(
   history: readonly OperationRecord[],
+  clockUncertaintyNs = 0,
 ): (record: OperationRecord) => OperationRecord {
-  const given = history.filter(({ receipt }) => receipt !== undefined)
+  const given = history
+    .filter(({ receipt }) => receipt !== undefined)
+    .toSorted((a, b) => a.doneNs - b.doneNs)
+  const firstServers = new Set(given.slice(0, TELLING_WRITES).map(({ coordinator }) => coordinator))
+  const isAgain = (first: OperationRecord, next: OperationRecord): boolean =>
+    next.sentNs > first.doneNs + 2 * clockUncertaintyNs ||
+    (firstServers.size === 1 && next.coordinator !== first.coordinator)
   const reusedAtNs = new Map<string | undefined, number>()
   for (const writes of Map.groupBy(given, ({ receipt }) => receipt).values()) {
-    const inOrder = writes.toSorted((a, b) => a.doneNs - b.doneNs)
-    for (const [at, next] of inOrder.slice(1).entries()) {
-      reusedAtNs.set(inOrder[at]?.value, next.sentNs)
-    }
+    writes.reduce((first, next) => {
+      if (!isAgain(first, next)) return first
+      reusedAtNs.set(first.value, next.sentNs)
+      return next
+    })
   }
   return (record) => {
     if (reusedAtNs.size === 0) return record
@@ -46,4 +59,10 @@ export function unsoughtBy<Write extends Pick<OperationRecord, 'value'>>(
     reads.flatMap(({ found = [], missed = [] }) => found.map(({ value }) => value).concat(missed)),
   )
   return writes.filter(({ value = '' }) => !sought.has(value))
+}
+
+/** The row that `find` has last returned in place of each write's receipt, by the write's id. */
+export function otherRowsIn(history: readonly OperationRecord[]): Map<string, OtherRow> {
+  const reads = history.filter(({ otherRows }) => otherRows).toSorted((a, b) => a.sentNs - b.sentNs)
+  return new Map(reads.flatMap(({ otherRows = [] }) => otherRows.map((row) => [row.value, row])))
 }

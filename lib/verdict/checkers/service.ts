@@ -8,7 +8,7 @@ import {
   checkAvailability,
   LONGEST_OUTAGE,
 } from './availability.ts'
-import { commonErrorsIn } from './common-errors.ts'
+import { commonErrorsIn, staleReadsIn } from './common-errors.ts'
 import { judgeLatency } from './latency.ts'
 import { groupsIn, isOf, type OperationGroup } from './operation-groups.ts'
 import { SLOW_NS } from './outage.ts'
@@ -152,17 +152,18 @@ function judgeRecords(
   ])
   const told = parts.filter((one) => one.verdict === verdict)
   const isOneFigure = phase === undefined && downtime.length > 0
+  const judged = own.filter(({ dueNs }) =>
+    covered.some((one) => dueNs >= one.fromNs && dueNs < one.untilNs),
+  )
   // A broken limit names the errors itself.
-  const errors = limits.some((one) => one.verdict === 'false')
-    ? []
-    : commonErrorsIn(
-        own.filter(({ dueNs }) =>
-          covered.some((one) => dueNs >= one.fromNs && dueNs < one.untilNs),
-        ),
-      )
+  const errors = limits.some((one) => one.verdict === 'false') ? [] : commonErrorsIn(judged)
+  const refuted = [...told.map(({ summary }) => summary), ...errors]
+  const isMostlyStale =
+    judged.filter(({ stale }) => stale).length >
+    judged.filter(({ outcome }) => outcome !== 'ok').length
   const sentences = {
     true: (isOneFigure ? [...downtime, ...latency] : told).map(({ summary }) => summary),
-    false: [...told.map(({ summary }) => summary), ...errors],
+    false: refuted.toSpliced(isMostlyStale ? 0 : refuted.length, 0, ...staleReadsIn(judged)),
     unknown: doubts.length > 0 ? doubts : told.slice(0, 1).map(({ summary }) => summary),
   }[verdict]
   const measures = parts

@@ -9,6 +9,8 @@ export interface SetReads {
   readonly telling: readonly OperationRecord[]
   /** Whether some client's last telling read was answered, and came after all inserts of the load. */
   readonly isReadAtEnd: boolean
+  /** The clients' last telling reads that were not answered. */
+  readonly failedAtEnd: readonly OperationRecord[]
 }
 
 /** One id of a set: its insert, and the reads that found it. */
@@ -84,7 +86,8 @@ export function* collectSets(
     )
     const given = operations.filter(({ receipt }) => receipt !== undefined)
     const isReadAtEnd = atEnd.length > 0 && unsoughtBy(atEnd, given).length === 0
-    yield { reads: { key, records, telling, isReadAtEnd }, elements }
+    const failedAtEnd = [...lastOfEach.values()].filter(({ outcome }) => outcome !== 'ok')
+    yield { reads: { key, records, telling, isReadAtEnd, failedAtEnd }, elements }
   }
 }
 

@@ -1,6 +1,7 @@
 import type { OperationRecord } from '../../base/model/operation.ts'
 import type { Measure } from '../../base/model/scenario.ts'
 import type { Judgement } from '../../base/model/verdict.ts'
+import { formatDuration } from '../../base/std/text.ts'
 import { judge, type Quantiles, quantilesMs, seconds } from './findings.ts'
 import { collectSets, type Element } from './set-elements.ts'
 import { missedBy } from './receipts.ts'
@@ -169,4 +170,38 @@ export function stalenessMeasures(servers: readonly ServerStaleness[]): Measure[
     what: `${server.behind} of ${server.reads} reads behind`,
     value: `the oldest by ${rangeOf(server)}`,
   }))
+}
+
+/**
+ * Whether no read missed a write that had been acknowledged more than this long before the read was sent.
+ * Only the lower bound counts, because a write that is still under way need not show.
+ */
+export function checkFreshness(
+  history: Iterable<OperationRecord>,
+  { maxAgeMs, ...options }: StalenessOptions & { readonly maxAgeMs: number },
+): Judgement<StalenessEvidence> & { readonly measures: Measure[]; readonly reads: number } {
+  const measured = checkStaleness(history, options)
+  const { servers } = measured.evidence
+  const limit = formatDuration(maxAgeMs)
+  const measures = servers.map(({ server, zone, atLeastMs }): Measure => ({
+    of: `${server}, read from ${zone}`,
+    what: 'age of the oldest read',
+    value: formatDuration(atLeastMs.max),
+    limit: `at most ${limit}`,
+    holds: atLeastMs.max <= maxAgeMs,
+  }))
+  const result = { ...measured, measures, reads: sum(servers, 'reads') }
+  if (!Number.isFinite(options.clockUncertaintyNs)) {
+    const summary = 'The clock of a client was never compared, so old data would not show.'
+    return { ...result, verdict: 'unknown', summary }
+  }
+  const oldestMs = oldestReadMs(servers)
+  if (oldestMs <= maxAgeMs) return result
+  const summary = `Reads got data that was up to ${formatDuration(oldestMs)} old (limit: ${limit}). ${measured.summary}`
+  return { ...result, verdict: 'false', summary }
+}
+
+/** The age that the oldest read certainly had. */
+export function oldestReadMs(servers: readonly Pick<ServerStaleness, 'atLeastMs'>[]): number {
+  return Math.max(0, ...servers.map(({ atLeastMs }) => atLeastMs.max))
 }

@@ -1,5 +1,7 @@
 import { checkDurability } from '../checkers/durability.ts'
 import type { MissingWrites } from '../checkers/missing-writes.ts'
+import { commonErrorsIn } from '../checkers/common-errors.ts'
+import { alteredSentences, type MissedWrite, missedWrites } from '../checkers/missed-receipts.ts'
 import { checkOnePrimary } from '../checkers/one-primary.ts'
 import type { ZoneTrial } from '../../base/model/zone-trial.ts'
 import { formatDuration } from '../../base/std/text.ts'
@@ -36,13 +38,8 @@ interface Searches {
 /** The verdict's conditions about data: nothing is lost or made up, and there is one primary. */
 export function evaluateData(facts: ClientsFacts): DataFindings {
   const { plan, course, history, clockUncertaintyNs } = facts
-  const { dark, stoppedNs = Infinity } = course
-  const found = history.missing(plan.others, { ...dark, fromNs: dark.untilNs - dark.steadyNs })
-  // Without a limit, the database need not answer before the heal. The last reads then decide.
-  const inDark = plan.hasNoLimit
-    ? { ...found, unreadSets: 0, unsought: [], endsStale: false }
-    : found
-  const atEnd = history.missingAtEnd([plan.zone, ...plan.others], stoppedNs)
+  const { stoppedNs = Infinity } = course
+  const { inDark, atEnd } = searchesOf(facts)
   const { wrong, unknown, summary, loss, lostAcknowledged } = evaluateLoss(facts, { inDark, atEnd })
   const earlier = evaluateEarlierWrites(facts.earlierWrites)
   wrong.push(...earlier.wrong)
@@ -102,9 +99,26 @@ export function evaluateData(facts: ClientsFacts): DataFindings {
   }
 }
 
+type Searched = Pick<ClientsFacts, 'plan' | 'course' | 'history'>
+
+function searchesOf({ plan, course: { dark, stoppedNs = Infinity }, history }: Searched): Searches {
+  const found = history.missing(plan.others, { ...dark, fromNs: dark.untilNs - dark.steadyNs })
+  // Without a limit, the database need not answer before the heal. The last reads then decide.
+  const inDark = plan.hasNoLimit
+    ? { ...found, unreadSets: 0, unsought: [], endsStale: false }
+    : found
+  return { inDark, atEnd: history.missingAtEnd([plan.zone, ...plan.others], stoppedNs) }
+}
+
+/** The writes of a team's load that a trial counts as lost, and those that were altered. */
+export function missedInTrial(facts: Searched): MissedWrite[] {
+  const { inDark, atEnd } = searchesOf(facts)
+  return missedWrites(facts.history.records, [...inDark.missing, ...atEnd.missing])
+}
+
 /** A write that only the zone's return brings back is lost too: a zone may never come back. */
 function evaluateLoss(
-  { plan: { zone, rpoMs }, course: { dark }, history }: ClientsFacts,
+  { plan: { zone, rpoMs }, course: { dark, stoppedNs = Infinity }, history }: ClientsFacts,
   { inDark, atEnd }: Searches,
 ): LossFindings {
   const missing = new Set([...inDark.missing, ...atEnd.missing])
@@ -117,8 +131,10 @@ function evaluateLoss(
     ...(inDark.unreadSets > 0 || !areOfOneMoment(unsought)
       ? [`Not all writes could be looked for without ${zone}.`]
       : []),
-    ...(isReadAtEnd ? [] : ['Not all writes could be looked for after the heal.']),
+    ...(isReadAtEnd ? [] : [unreadAtEnd(history.records, stoppedNs)]),
   ].map((text): Doubt => ({ kind: 'unread-writes', text }))
+  for (const text of alteredSentences(missedWrites(history.records, missing)))
+    unknown.push({ kind: 'altered-writes', text })
   const [firstAtMs] = times
   if (firstAtMs === undefined) {
     const loss = isReadAtEnd ? { loss: { acknowledged, lost: 0, lostMs: 0 } } : {}
@@ -152,6 +168,11 @@ function evaluateLoss(
     loss: { acknowledged, lost: times.length, lostMs },
     lostAcknowledged: { count: times.length, firstAtMs, lastAtMs },
   }
+}
+
+function unreadAtEnd(records: readonly OperationRecord[], stoppedNs: number): string {
+  const last = records.filter(({ dueNs }) => dueNs >= stoppedNs)
+  return ['Not all writes could be looked for after the heal.', ...commonErrorsIn(last)].join(' ')
 }
 
 /**

@@ -42,3 +42,22 @@ test('a trial names its first lost receipts', () => {
   const { problems } = judge({ knows, shows: ({ at }) => at !== 4 && at !== 6 })
   expect(problems[0]).toMatch(/^6 of .* The receipts begin with "a4", "b4", and "c4"\.$/)
 })
+
+test('a trial with an altered row is unknown', () => {
+  const differences = [{ field: 'holder', given: '"Ada "', stored: '"Ada"' }]
+  const otherRows = [{ value: 'b4', row: '', differences, isAltered: true as const }]
+  const change: Given['change'] = (one) => (one.at === 202 ? { otherRows } : stops?.(one) || false)
+  expect(judge({ knows, change })).toMatchObject({
+    survived: null,
+    problemKinds: ['altered-writes'],
+    problems: [expect.stringContaining('holder is "Ada", not "Ada "')],
+  })
+})
+
+test('a trial tells why its last reads failed', () => {
+  const change: Given['change'] = (one) =>
+    one.at === 202 ? { outcome: 'info', error: 'no such order' } : stops?.(one) || false
+  expect(judge({ knows, change }).problems).toEqual([
+    "Not all writes could be looked for after the heal. The clients' most common errors: 3 × no such order.",
+  ])
+})

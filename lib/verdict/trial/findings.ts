@@ -32,6 +32,7 @@ export interface Doubt {
     | 'writer-unknown'
     | 'stale-reads'
     | 'unread-writes'
+    | 'altered-writes'
     | 'loss-unbounded'
     | 'pods-spared'
     | 'early-eviction'

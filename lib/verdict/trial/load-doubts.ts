@@ -18,6 +18,7 @@ const OF_LOAD: Readonly<Record<Doubt['kind'], boolean>> = {
   'writer-unknown': false,
   'stale-reads': false,
   'unread-writes': true,
+  'altered-writes': false,
   'loss-unbounded': false,
   'pods-spared': false,
   'early-eviction': false,

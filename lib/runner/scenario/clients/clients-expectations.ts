@@ -12,6 +12,7 @@ import {
   provingPhase,
   type ServiceClaim,
 } from '../../../verdict/checkers/service.ts'
+import { checkFreshness } from '../../../verdict/checkers/staleness.ts'
 import { badBeforeFault, MIN_ACKNOWLEDGED } from '../../../verdict/checkers/steady-service.ts'
 import { AvailabilityError, DataLossError, InconclusiveError } from '../../../base/model/errors.ts'
 import type { Judgement } from '../../../base/model/verdict.ts'
@@ -43,6 +44,9 @@ import { sparedZones } from './spared-zones.ts'
 
 const HISTORIES =
   "Look at what was away at that time, in the picture of report.html. The page also links each zone's operations."
+
+const RECEIPTS =
+  "To confirm the loss, look for these rows with the database's own client. If they are there, your find has missed them."
 
 type Zones = readonly ZoneLike[]
 
@@ -78,12 +82,27 @@ export class ClientsExpectations extends Expectations {
     })
   }
 
-  /** Every read that began after an insert was acknowledged finds its id. */
+  /**
+   * Every acknowledged write is still there, and no read of the latest state has missed it. Reads that may
+   * lag, such as those from replicas or at `LOCAL_ONE`, are judged by `toHaveHadFreshReads`.
+   */
   async toHaveLostNothing(options: OptionsFor<'toHaveLostNothing'> = {}): Promise<void> {
     const { minAcknowledged = MIN_ACKNOWLEDGED } = options
     await this.check(['clients lose nothing', 'lose nothing'], DataLossError, () =>
       this.#ofLastReads(judgeDurability(this.#clients, minAcknowledged)),
     )
+  }
+
+  /** No read that may lag has missed a write that had been acknowledged more than this long before. */
+  async toHaveHadFreshReads({ maxAgeMs }: OptionsFor<'toHaveHadFreshReads'>): Promise<void> {
+    await this.check(['clients have fresh reads', 'have fresh reads'], AvailabilityError, () => {
+      const { records, clockUncertaintyNs } = this.#clients
+      const { measures, reads, ...judgement } = checkFreshness(records, {
+        clockUncertaintyNs,
+        maxAgeMs,
+      })
+      return { ...findingsOf(judgement), measures, examined: reads, ...this.#lookedAt({}) }
+    })
   }
 
   /**
@@ -294,9 +313,11 @@ export class ClientsExpectations extends Expectations {
 
   #ofLastReads(judgement: Judgement, isMeasured = false): Findings {
     const own = findingsOf(judgement)
+    const hasTable = own.wrong.length > 0 && this.#clients.records.some(({ receipt }) => receipt)
     const earlier = judgeEarlierWrites(this.#clients, isMeasured)
     return {
       ...own,
+      ...(hasTable && { hint: RECEIPTS }),
       wrong: [...own.wrong, ...earlier.wrong],
       unknown: [...(own.unknown ?? []), ...earlier.unknown],
       summary: [own.summary, ...earlier.told].join(' '),

@@ -26,8 +26,16 @@ export interface ClientsLoad {
   readonly slowdown: number
   /** Each call continues the schedules of the call before. */
   readonly lastReads: (nowMs: number) => readonly Schedule[]
-  /** Continues them with each of these reads once. With each call, another zone reads first. */
-  readonly readsOf: (reads: readonly SetRead[], nowMs: number) => readonly Schedule[]
+  /**
+   * Continues them with each of these reads once. With each call, another zone reads first.
+   *
+   * @param repeats how often they have failed. They get slower each time, because their rate may be to blame.
+   */
+  readonly readsOf: (
+    reads: readonly SetRead[],
+    nowMs: number,
+    repeats?: number,
+  ) => readonly Schedule[]
 }
 
 const DEFAULT_RATE_PER_SECOND = 20
@@ -38,6 +46,7 @@ const DEFAULT_AT_MOST_MS = 30 * 60_000
 const LAGGING_READ_SHARE = 0.1
 /** The delay until the last reads, because the agents have to receive their schedules first. */
 const FINAL_READS_AFTER_MS = 2000
+const MOST_HALVINGS = 3
 
 interface LoadTarget {
   /** See `newLoadName`. */
@@ -82,11 +91,12 @@ export function loadOf(
       latest = finalReads({ ...shared, ...next(nowMs), untilMs })
       return latest
     },
-    readsOf: (reads, nowMs) => {
+    readsOf: (reads, nowMs, repeats = 0) => {
       const first = turns % zones.length
       const clients = [...shared.clients.slice(first), ...shared.clients.slice(0, first)]
       turns += 1
-      latest = readsOfSets(reads, { ...shared, ...next(nowMs), clients })
+      const readsPerSecond = shared.ratePerSecond / 2 ** Math.min(repeats, MOST_HALVINGS)
+      latest = readsOfSets(reads, { ...shared, ...next(nowMs), clients, readsPerSecond })
       return latest
     },
   }

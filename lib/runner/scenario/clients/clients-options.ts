@@ -180,6 +180,13 @@ export const CLIENTS_CALLS = {
 export const CLIENTS_CHECKS = {
   toGoOnIn: [[zoneListSchema], { operations: amountSchema, of }],
   toHaveLostNothing: [0, ENOUGH],
+  toHaveHadFreshReads: [
+    0,
+    {
+      /** How long after its acknowledgement a read may still miss a write. */
+      maxAgeMs: amountSchema,
+    },
+  ],
   toHaveKeptTheirMoney: [0, ENOUGH],
   toBeOnEveryReplica: [0, ON_REPLICAS],
   toHaveBeenAvailable: [0, AVAILABLE],

@@ -20,7 +20,10 @@ import { ClientsExpectations } from './clients-expectations.ts'
 import { withOptions } from '../../../base/model/call-options.ts'
 import { CLIENTS_CALLS, type LoadParams, type OptionsFor } from './clients-options.ts'
 import { untilServed, untilSteady } from './clients-waits.ts'
-import { withoutReusedReceipts } from '../../../verdict/checkers/receipts.ts'
+import type { KeptWrites } from './earlier-writes.ts'
+import { sendLastReads } from './last-reads.ts'
+import { tellMissedReceipts } from './missed-receipts.ts'
+import { mapRecords, withLinesOfErrors, withReusedReceiptsMissed } from './own-load-records.ts'
 import { timeLimitMs } from '../../worker/assertions/time-limit.ts'
 import { resolveZones, type ZoneLike } from '../zones.ts'
 import { printAs } from '../../worker/details/printed-form.ts'
@@ -185,16 +188,14 @@ export class Clients {
 
   #historiesSoFar(): ZoneHistory[] {
     const histories = this.#ownHistories()
-    if (this.#bundled.load === undefined) return histories
-    const corrected = withoutReusedReceipts(histories.flatMap(({ records }) => records))
-    return histories.map((one) => Object.assign({}, one, { records: one.records.map(corrected) }))
+    return this.#bundled.load === undefined ? histories : withReusedReceiptsMissed(histories)
   }
 
   #ownHistories(): ZoneHistory[] {
     const histories = this.#fleet.histories()
     if (this.#otherSets.size === 0) return histories
     const isOwn = ({ key }: OperationRecord): boolean => !this.#otherSets.has(key)
-    return histories.map((one) => Object.assign({}, one, { records: one.records.filter(isOwn) }))
+    return mapRecords(histories, (records) => records.filter(isOwn))
   }
 
   /** @internal The time since the clients' start, as in their records. */
@@ -214,19 +215,30 @@ export class Clients {
     await this.#step('read everything for the last time', async () => {
       await this.context.seams.beforeLastReads(this.context, seen)
       await this.#readEverything()
-      if (this.readsMayLag) tellStaleness(this)
+      tellStaleness(this)
     })
     // A trial does this after its repeated reads, and for its whole deployment.
-    if (!this.context.control.info.options.eachZone) await this.#lookForEarlierWrites()
+    if (this.context.control.info.options.eachZone) return
+    this.earlierWrites = await this.lookForEarlierWrites(
+      this.#kept,
+      new TrialHistory(this.records.map(ledgerAsSet), this.readsMayLag, false),
+      (this.#lastReadsAtMs - this.startedAtMs) * 1e6,
+    )
   }
 
-  async #lookForEarlierWrites(): Promise<void> {
-    const zones = this.histories.map(({ zone }) => zone)
-    const stoppedNs = (this.#lastReadsAtMs - this.startedAtMs) * 1e6
-    this.earlierWrites = await this.#kept.afterLoad(
-      new TrialHistory(this.records.map(ledgerAsSet), this.readsMayLag, false),
-      { zones, stoppedNs },
-      (reads, receipts) => this.readOtherSets(reads, receipts),
+  /** @internal See `KeptWrites.afterLoad`. It is the clients' last call. */
+  lookForEarlierWrites(
+    kept: KeptWrites,
+    history: TrialHistory,
+    stoppedNs: number,
+  ): Promise<CheckedClients['earlierWrites']> {
+    const { context, startedAtMs } = this
+    const zones = this.#fleet.agents.map(({ zone }) => zone)
+    return kept.afterLoad(
+      history,
+      { zones, stoppedNs, startedAtMs },
+      (reads, receipts) => this.#readOtherSets(reads, receipts),
+      (missed) => tellMissedReceipts(context, missed, 0),
     )
   }
 
@@ -236,10 +248,10 @@ export class Clients {
   }
 
   /**
-   * @internal Reads sets of earlier loads, each one once, after all other reads. The histories don't get these
+   * Reads sets of earlier loads, each one once, after all other reads. The histories don't get these
    * reads, because they lack the inserts.
    */
-  async readOtherSets(
+  async #readOtherSets(
     reads: readonly SetRead[],
     receipts: readonly GivenReceipt[],
   ): Promise<readonly OperationRecord[]> {
@@ -264,18 +276,20 @@ export class Clients {
   async #readEverything(): Promise<void> {
     await this.#fleet.passReceipts()
     this.#lastReadsAtMs = runNowNs(this.context) / 1e6
-    const last = this.#load.lastReads(this.nowNs() / 1e6)
-    if (last.length > 0) await this.#send(last)
-    const histories = this.#historiesSoFar()
+    const reader = {
+      nowNs: () => this.nowNs(),
+      records: () => this.#ownHistories().flatMap(({ records }) => records),
+      send: (schedules: readonly Schedule[]) => this.#send(schedules),
+    }
+    await sendLastReads(reader, this.#load)
+    const histories = await withLinesOfErrors(this.#historiesSoFar(), this.#bundled)
     // Any database may take as long to show a write as one with several writers.
     const all = new TrialHistory(
       histories.flatMap(({ records }) => records),
       this.readsMayLag,
       false,
     )
-    this.#histories = histories.map((one) =>
-      Object.assign({}, one, { records: all.marked(one.records) }),
-    )
+    this.#histories = mapRecords(histories, (records) => all.marked(records))
     await this.#write(this.#histories)
     // A trial counts by its own rules.
     if (!this.context.control.info.options.eachZone) tellLoss(this)

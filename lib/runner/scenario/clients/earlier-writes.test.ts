@@ -109,3 +109,23 @@ test.for([
     expect(earlier).toMatchObject(fate)
   },
 )
+
+test("an earlier load's lost receipt keeps its time and zone, and a similar row doesn't hide it", async () => {
+  const { records } = trial('first', ALL)
+  for (const write of records.slice(0, 3)) write.receipt = `"${write.value}"`
+  const kept = new KeptWrites()
+  const first = new TrialHistory(records, false, true)
+  await kept.afterLoad(first, { ...END, startedAtMs: 2 }, async () => [])
+  const otherRows = [{ value: 'y', row: '"Y"', differences: [], isAltered: true as const }]
+  const told: unknown[] = []
+  const earlier = await kept.afterLoad(
+    trial('second', ALL),
+    END,
+    async () => [{ ...read('first', ALL), missed: [], otherRows }],
+    (missed) => told.push(...missed),
+  )
+  expect(earlier).toMatchObject({ lost: 1 })
+  expect(told).toMatchObject([
+    { isLost: true, write: { receipt: '"y"', zone: 'a', doneNs: 2e6 + 1 } },
+  ])
+})

@@ -1,19 +1,31 @@
 import {
   type GivenReceipt,
   type OperationRecord,
+  type OtherRow,
   receiptsIn,
 } from '../../../base/model/operation.ts'
 import type { SetRead } from '../../../traffic/workloads/series.ts'
 import type { EarlierWrites } from '../../../verdict/trial/record.ts'
 import type { TrialHistory } from '../../../verdict/trial/trial-history.ts'
-import { missedBy, unsoughtBy } from '../../../verdict/checkers/receipts.ts'
+import type { MissedWrite } from '../../../verdict/checkers/missed-receipts.ts'
+import { missedBy, otherRowsIn, unsoughtBy } from '../../../verdict/checkers/receipts.ts'
 
 /** Reads each of these sets once. */
 type ReadSets = (
   reads: readonly SetRead[],
   receipts: readonly GivenReceipt[],
 ) => Promise<readonly OperationRecord[]>
-type Write = Pick<OperationRecord, 'key' | 'value' | 'receipt'>
+/** One that has a receipt is kept whole, with its time on the run's clock. */
+type Write = Pick<OperationRecord, 'key' | 'value'> | OperationRecord
+
+interface LoadEnd {
+  /** Those of all clients. */
+  readonly zones: readonly string[]
+  /** The end of this load; Infinity if it broke off before its last reads. */
+  readonly stoppedNs: number
+  /** On the run's clock. */
+  readonly startedAtMs?: number
+}
 
 /** A set that could not be read is tried again, by another zone's client. */
 const MAX_ROUNDS = 3
@@ -31,23 +43,30 @@ export class KeptWrites {
    * Looks for the writes of the earlier loads, and then adds those of this one.
    *
    * @param history with its ledgers as sets
-   * @param zones those of all clients
-   * @param stoppedNs the end of this load; Infinity if it broke off before its last reads
+   * @param onMissed gets the earlier writes of a team's load that are lost
    * @returns undefined if there are none, or if this load's own last reads are in doubt
    */
   async afterLoad(
     history: TrialHistory,
-    { zones, stoppedNs }: { readonly zones: readonly string[]; readonly stoppedNs: number },
+    { zones, stoppedNs, startedAtMs = 0 }: LoadEnd,
     read: ReadSets,
+    onMissed?: (missed: readonly MissedWrite[]) => void,
   ): Promise<EarlierWrites | undefined> {
     const { missing, unreadSets, endsStale } = history.missingAtEnd(zones, stoppedNs)
     if (unreadSets > 0 || endsStale) return undefined
-    const earlier = this.#idsBySet.size === 0 ? undefined : await this.#lookFor(read, history)
+    const earlier =
+      this.#idsBySet.size === 0 ? undefined : await this.#lookFor(read, history, onMissed)
     const lost = new Set(missing)
-    const kept = history.acknowledged.filter((write) => !lost.has(write))
+    // The load has reported its altered rows itself.
+    const others = otherRowsIn(history.records)
+    const kept = history.acknowledged.filter(
+      (write) => !lost.has(write) && !others.get(write.value ?? '')?.isAltered,
+    )
     for (const [key, writes] of Map.groupBy(kept, (write) => write.key)) {
-      const ids = writes.map(({ value = '', receipt }) =>
-        receipt === undefined ? { key, value } : { key, value, receipt },
+      const ids = writes.map((write): Write =>
+        write.receipt === undefined
+          ? { key, value: write.value ?? '' }
+          : Object.assign({}, write, { doneNs: write.doneNs + startedAtMs * 1e6 }),
       )
       this.#idsBySet.set(key, ids)
       if (writes.some(({ transfer }) => transfer)) this.#ledgers.add(key)
@@ -56,7 +75,11 @@ export class KeptWrites {
   }
 
   /** Forgets the lost ids, so that only one load fails for them. */
-  async #lookFor(read: ReadSets, { acknowledged }: TrialHistory): Promise<EarlierWrites> {
+  async #lookFor(
+    read: ReadSets,
+    { acknowledged }: TrialHistory,
+    onMissed?: (missed: readonly MissedWrite[]) => void,
+  ): Promise<EarlierWrites> {
     const reused = new Set(acknowledged.flatMap(({ receipt }) => receipt ?? []))
     const unread = new Map(this.#idsBySet)
     const count = countOf(unread)
@@ -72,15 +95,30 @@ export class KeptWrites {
         const ids = unread.get(key)
         if (outcome !== 'ok' || !ids || unsoughtBy([answer], ids).length > 0) continue
         const isMissed = missedBy(answer)
-        const left = ids.filter(
-          ({ value = '', receipt = '' }) => !isMissed(value) && !reused.has(receipt),
-        )
+        const others = otherRowsIn([answer])
+        // The row was exact when its load ended, so a trimmed or rounded one is another write's.
+        const { left = [], gone = [] } = Object.groupBy(ids, (write) => {
+          const { value = '' } = write
+          const isReused = 'receipt' in write && reused.has(write.receipt)
+          return isMissed(value) || others.has(value) || isReused ? 'gone' : 'left'
+        })
+        onMissed?.(gone.flatMap((write) => missedOf(write, others, reused)))
         this.#idsBySet.set(key, left)
         unread.delete(key)
       }
     }
     return { count, lost: count - countOf(this.#idsBySet), unread: countOf(unread) }
   }
+}
+
+function missedOf(
+  write: Write,
+  others: ReadonlyMap<string, OtherRow>,
+  reused: ReadonlySet<string>,
+): MissedWrite[] {
+  if (!('receipt' in write)) return []
+  const marked = reused.has(write.receipt) ? { ...write, reused: true as const } : write
+  return [{ write: marked, isLost: true, other: others.get(write.value ?? '') }]
 }
 
 function countOf(idsBySet: ReadonlyMap<string, readonly Write[]>): number {

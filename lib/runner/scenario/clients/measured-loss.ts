@@ -3,10 +3,12 @@ import type { Judgement } from '../../../base/model/verdict.ts'
 import { LOSS_COUNTED } from '../../../base/model/timeline.ts'
 import { BANK_ACCOUNTS, OPENING_BALANCE } from '../../../traffic/workloads/bank.ts'
 import { checkBank } from '../../../verdict/checkers/bank.ts'
+import type { MissedWrite } from '../../../verdict/checkers/missed-receipts.ts'
 import { isOf } from '../../../verdict/checkers/operation-groups.ts'
 import { faultBeginNs } from '../../../verdict/checkers/phases.ts'
 import { evaluateEarlierWrites } from '../../../verdict/trial/evaluate-data.ts'
 import type { CheckedClients } from './checked-clients.ts'
+import { tellMissedReceipts } from './missed-receipts.ts'
 
 /**
  * Turns a judgement of durability into a measurement: the check passes if the size of the loss is
@@ -31,6 +33,9 @@ export function measuredLoss(
     ...(judgement.evidence.unreadSets
       ? ['Some of the last reads got no answer, so more writes may be lost.']
       : []),
+    ...(judgement.evidence.altered
+      ? ['The database seems to have trimmed or rounded some rows, so more writes may be lost.']
+      : []),
     ...(ambiguous > 0 ? [`${ambiguous} ids were inserted more than once.`] : []),
   ]
   if (unknown.length > 0) return { ...judgement, verdict: 'unknown', summary: unknown.join(' ') }
@@ -45,7 +50,7 @@ export function measuredLoss(
 export function judgeDurability(
   clients: CheckedClients,
   minAcknowledged: number,
-): Judgement<DurabilityEvidence> {
+): ReturnType<typeof checkDurability> {
   return checkDurability(clients.records, checkerOptions(clients, minAcknowledged))
 }
 
@@ -96,7 +101,8 @@ function checkerOptions(
 export function tellLoss(clients: CheckedClients): void {
   const { context, records, startedAtMs, subject = 'clients' } = clients
   if (!records.some((one) => isOf(one, 'writes'))) return
-  const { summary, count } = countLoss(clients)
+  const { summary, count, missed } = countLoss(clients)
+  tellMissedReceipts(context, missed, startedAtMs)
   const data = { startedAtMs, ...count }
   context.run.timeline.emit({ kind: LOSS_COUNTED, subject, text: summary, data })
 }
@@ -105,12 +111,15 @@ export function tellLoss(clients: CheckedClients): void {
 export function countLoss(clients: CheckedClients): {
   readonly summary: string
   readonly count?: Pick<DurabilityEvidence, 'counts' | 'lostAcknowledged'>
+  readonly missed: readonly MissedWrite[]
 } {
   const judge = clients.records.some(({ kind }) => kind === 'transfer')
     ? judgeBank
     : judgeDurability
-  const { verdict, summary, evidence } = judge(clients, 1)
-  if (verdict === 'unknown') return { summary }
+  const judgement = judge(clients, 1)
+  const { verdict, summary, evidence } = judgement
+  const missed = 'missed' in judgement ? judgement.missed : []
+  if (verdict === 'unknown') return { summary, missed }
   const { counts, lostAcknowledged } = 'ledger' in evidence ? evidence.ledger : evidence
-  return { summary, count: { counts, ...(lostAcknowledged && { lostAcknowledged }) } }
+  return { summary, missed, count: { counts, ...(lostAcknowledged && { lostAcknowledged }) } }
 }

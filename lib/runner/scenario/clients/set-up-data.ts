@@ -1,5 +1,5 @@
 import { relative } from 'node:path'
-import { bundleAgent, type BundledDatabase, lineInLoad } from '../../../traffic/agent/bundle.ts'
+import { bundleAgent, type BundledDatabase, linesInLoad } from '../../../traffic/agent/bundle.ts'
 import type { SetUpAnswer } from '../../../traffic/agent/protocol.ts'
 import type { RemoteAgent } from '../../../traffic/agent/remote/remote-agent.ts'
 import { AgentUnreachable } from '../../../traffic/agent/remote/transport.ts'
@@ -63,7 +63,7 @@ export async function tryOwnLoad(
       },
     )
   }
-  const line = stack === undefined ? undefined : await lineInLoad(bundled, stack)
+  const line = stack === undefined ? undefined : (await linesInLoad(bundled))(stack)
   throw new PreflightError(
     `The load ${line ?? relative('', bundled.load ?? '')} was refused. ${problem}`,
   )

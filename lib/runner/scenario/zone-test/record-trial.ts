@@ -77,6 +77,7 @@ export async function recordTrial(
   const { thrown, ...course } = await timeline.span('step', { text: 'watch the clients' }, () =>
     runTrial(world, plan),
   )
+  site.tellMissedReceipts?.(course)
   const record = { ...recordOf(course), earlierWrites: await site.earlierWrites(course) }
   // After a failure, the run's own database is deleted. Only a running one must be reviewed then too.
   const isKept = course.returned !== undefined || !(await context.deployment()).owned

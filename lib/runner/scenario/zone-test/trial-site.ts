@@ -16,6 +16,8 @@ import { liveZone } from '../faults/fault-zones.ts'
 import { openApplicationSite, type ApplicationSite } from './application-site.ts'
 import { cutOffAccess } from './cut-off-client.ts'
 import { KeptWrites } from '../clients/earlier-writes.ts'
+import { tellMissedReceipts } from '../clients/missed-receipts.ts'
+import { missedInTrial } from '../../../verdict/trial/evaluate-data.ts'
 import type { TrialWorld } from './run-trial.ts'
 import { servedServices } from './served-services.ts'
 import { switchOver } from './switch-over.ts'
@@ -29,6 +31,8 @@ export interface TrialSite extends Omit<TrialWorld, 'unavailableData' | 'diagnos
   readonly application?: ApplicationSite
   /** What is known of the clients after `stop`. */
   clientsAtEnd(): ClientsAtEnd
+  /** Gives the reports the lost writes of a team's load. */
+  tellMissedReceipts?(course: TrialCourse): void
   /** Reads the sets of the earlier trials on this deployment. It is the site's last call. */
   earlierWrites(course: TrialCourse): Promise<EarlierWrites | undefined>
 }
@@ -85,12 +89,15 @@ export const liveSite = {
       },
       stop: async () => void (await Promise.all([clients.stop(), application?.clients.stop()])),
       readAgain: () => clients.readAgain(),
+      tellMissedReceipts: (course) => {
+        // The application's clients count from the same moment.
+        for (const one of [history(), ...(application ? [application.history()] : [])]) {
+          const missed = missedInTrial({ plan, course, history: one })
+          tellMissedReceipts(context, missed, clients.startedAtMs)
+        }
+      },
       earlierWrites: ({ stoppedNs = Infinity }) =>
-        kept.afterLoad(
-          history(),
-          { zones: [plan.zone, ...plan.others], stoppedNs },
-          (reads, receipts) => clients.readOtherSets(reads, receipts),
-        ),
+        clients.lookForEarlierWrites(kept, history(), stoppedNs),
       clientsAtEnd: () => clients.atEnd,
     }
   },

@@ -1,6 +1,7 @@
 import type { Load } from '../../../base/model/load.ts'
 import type { LoadCall } from './load-call.ts'
 import { parseReceipt } from './receipt-text.ts'
+import { type Likeness, pairOtherRows } from './other-rows.ts'
 import { matchAnswers } from './receipts.ts'
 
 /** `find` never gets more receipts at once than when it was tried, so no `LIMIT` turns into a loss. */
@@ -10,6 +11,7 @@ export interface Answers {
   readonly answers: readonly unknown[]
   /** See `matchAnswers`. */
   readonly positions: readonly number[]
+  readonly others: readonly Likeness[]
 }
 
 /** Calls a team's `find` once. An empty answer, such as `null`, stands for nothing. */
@@ -24,5 +26,6 @@ export async function findReceipts(
   if (call.errors.length > 0) throw call.errors[0]
   if (!Array.isArray(given)) throw new TypeError('It must return a list.')
   const answers = given.filter((answer) => answer !== null && answer !== undefined)
-  return { answers, positions: matchAnswers(receipts, answers) }
+  const positions = matchAnswers(receipts, answers)
+  return { answers, positions, others: pairOtherRows(receipts, answers, positions) }
 }

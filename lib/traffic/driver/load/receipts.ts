@@ -1,28 +1,58 @@
 import type { Receipt } from '../../../base/model/load.ts'
-import { hasFields, textOf } from './value-text.ts'
+import { namesIn, valuesOf } from './receipt-fields.ts'
+import { hasFields, isSameValue, textOf } from './value-text.ts'
+
+interface Shape {
+  readonly names: readonly string[]
+  readonly positions: Map<string, number>
+}
 
 /**
- * For each answer of `find`, the position of the receipt that it stands for, or -1. An answer may have
- * more fields than its receipt. Values are compared as text, because libraries return some numbers so.
+ * Finds the receipt that an answer of `find` stands for. An answer may have more fields than its receipt.
+ * Values are compared as text, because libraries return some numbers so.
  */
-export function matchAnswers(receipts: readonly Receipt[], answers: readonly unknown[]): number[] {
-  const shapes = new Map<string, { fields: string[]; positions: Map<string, number> }>()
-  for (const [at, receipt] of receipts.entries()) {
-    const fields = hasFields(receipt) && !Array.isArray(receipt) ? Object.keys(receipt) : []
-    const name = fields.join()
-    const shape = shapes.get(name) ?? { fields, positions: new Map<string, number>() }
-    shape.positions.set(keyOf(receipt, fields), at)
-    shapes.set(name, shape)
+export class ReceiptIndex {
+  /** A receipt with more fields says more, so its shape comes first. */
+  #shapes: Shape[] = []
+  readonly #receipts: { readonly names: readonly string[]; readonly values: unknown[] }[] = []
+
+  add(receipt: Receipt): void {
+    const names = namesIn(receipt)
+    let shape = this.#shapes.find((known) => known.names.join() === names.join())
+    if (!shape) {
+      shape = { names, positions: new Map() }
+      this.#shapes = [...this.#shapes, shape].toSorted((a, b) => b.names.length - a.names.length)
+    }
+    shape.positions.set(keyOf(receipt, names), this.#receipts.length)
+    this.#receipts.push({ names: shape.names, values: valuesOf(receipt, names) })
   }
-  // A receipt with more fields says more, so it goes first.
-  const inOrder = [...shapes.values()].toSorted((a, b) => b.fields.length - a.fields.length)
-  return answers.map((answer) => {
-    for (const { fields, positions } of inOrder) {
-      const at = positions.get(keyOf(answer, fields))
+
+  /** @returns -1 if it matches none */
+  positionOf(answer: unknown): number {
+    for (const { names, positions } of this.#shapes) {
+      const at = positions.get(keyOf(answer, names))
       if (at !== undefined) return at
     }
+    // A column may spell a value in another way, as 9.50 for 9.5.
+    for (const { names } of this.#shapes) {
+      const stored = valuesOf(answer, names)
+      const at = this.#receipts.findIndex(
+        (one) =>
+          one.names === names &&
+          one.values.length === stored.length &&
+          one.values.every((given, i) => isSameValue(given, stored[i])),
+      )
+      if (at !== -1) return at
+    }
     return -1
-  })
+  }
+}
+
+/** For each answer of `find`, the position of the receipt that it stands for, or -1. */
+export function matchAnswers(receipts: readonly Receipt[], answers: readonly unknown[]): number[] {
+  const index = new ReceiptIndex()
+  for (const receipt of receipts) index.add(receipt)
+  return answers.map((answer) => index.positionOf(answer))
 }
 
 /**
@@ -59,9 +89,6 @@ function otherValues(value: unknown): unknown[] {
   ]
 }
 
-/** Without fields, a row counts by its columns in their order. */
-function keyOf(value: unknown, fields: readonly string[]): string {
-  if (!hasFields(value)) return textOf(value)
-  const values = fields.length > 0 ? fields.map((name) => value[name]) : Object.values(value)
-  return values.map(textOf).join('\0')
+function keyOf(value: unknown, names: readonly string[]): string {
+  return valuesOf(value, names).map(textOf).join('\0')
 }

@@ -1,14 +1,15 @@
 import { randomUUID } from 'node:crypto'
 import { setTimeout as delay } from 'node:timers/promises'
-import { inspect } from 'node:util'
 import { type Connection, UnsupportedError } from '../../../base/model/driver.ts'
 import type { Load } from '../../../base/model/load.ts'
 import { messageOf } from '../../../base/std/message-of.ts'
+import { differencesText } from '../../../base/wording/other-row-text.ts'
 import { before } from '../client/connecting.ts'
 import { type Answers, findReceipts, RECEIPTS_AT_ONCE } from './find-receipts.ts'
 import { LoadCall } from './load-call.ts'
 import { parseReceipt, receiptText } from './receipt-text.ts'
 import { madeUpLike } from './receipts.ts'
+import { literalText } from './receipt-fields.ts'
 import { ChangedRows, refusal } from './refusals.ts'
 
 export type Lend = NonNullable<Connection['lend']>
@@ -65,11 +66,18 @@ class LoadTrial {
 
   async findAll(receipts: readonly string[]): Promise<void> {
     const isLastLook = performance.now() >= this.#shownAtMs
-    const { answers, positions } = await this.#find(receipts)
-    if (positions.includes(-1)) {
-      const answer = inspect(answers[positions.indexOf(-1)], { breakLength: Infinity })
+    const { answers, positions, others } = await this.#find(receipts)
+    const [other] = others
+    if (other) {
+      const receipt = literalText(parseReceipt(receipts[other.at] ?? ''))
       throw new UnsupportedError(
-        `Your find returned ${answer}, which is none of the receipts that it was given, such as ${receipts[0]}. Return only a receipt's columns, with values that read the same as text.`,
+        `Your find returned ${other.row} for the receipt ${receipt}: ${differencesText(other)}. A receipt must have its values as the database stores them. Unless it is an object, find must return no other columns.`,
+      )
+    }
+    if (positions.includes(-1)) {
+      const answer = literalText(answers[positions.indexOf(-1)])
+      throw new UnsupportedError(
+        `Your find returned ${answer}, which is none of the receipts that it was given. Return only the rows of those receipts.`,
       )
     }
     const twice = positions.find((position, at) => positions.indexOf(position) < at)

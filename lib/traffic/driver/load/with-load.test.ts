@@ -117,6 +117,36 @@ test('a find that compares only a part of each receipt is refused', async () => 
   )
 })
 
+test('a refusal names the field that differs, beside its own receipt', async () => {
+  const { client } = await open(
+    defineLoad({
+      async write(tools) {
+        const id = await write(tools)
+        return { id, holder: id === 40 ? 'Ada ' : 'Grace' }
+      },
+      async find(tools, tickets) {
+        await find(tools, [0])
+        return tickets.map(({ id, holder }) => ({ id, holder: holder.trim() }))
+      },
+    }),
+  )
+  await expect(client.change('setUp')).rejects.toThrow(
+    '{ id: 40, holder: "Ada" } for the receipt { id: 40, holder: "Ada " }: holder is "Ada", not "Ada ".',
+  )
+})
+
+test('an error of find is recorded with its text, and not only with its code', async () => {
+  const error = Object.assign(new Error('order 7 not found'), { code: 'NOT_FOUND' })
+  error.stack = 'Error\n at a (file:///agent/agent.mjs:3:14)\n at b (node:internal/x:1:1)'
+  const { book, client } = await open({ find: () => Promise.reject(error) })
+  book.sample = '7'
+  expect(await client.run(READ)).toEqual({
+    outcome: 'info',
+    error: 'your find threw "order 7 not found"',
+    stack: 'agent.mjs:3:14',
+  })
+})
+
 test('a function that nothing would call is refused', () => {
   const load = { write, find, setUp: () => undefined }
   expect(() => defineLoad(load)).toThrow('and no setUp')

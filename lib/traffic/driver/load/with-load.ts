@@ -1,17 +1,17 @@
 import { type Connection, type Driver, UnsupportedError } from '../../../base/model/driver.ts'
 import type { Load, LoadChannel } from '../../../base/model/load.ts'
-import type {
-  FoundValue,
-  OperationAnswer,
-  PlannedOperation,
-} from '../../../base/model/operation.ts'
+import type { OperationAnswer, PlannedOperation } from '../../../base/model/operation.ts'
+import { messageOf } from '../../../base/std/message-of.ts'
 import { closeQuietly } from '../client/connecting.ts'
+import { NoAnswerInTime } from '../client/operation-outcome.ts'
 import { setsByRun } from '../client/sets-by-run.ts'
-import { findReceipts, RECEIPTS_AT_ONCE } from './find-receipts.ts'
 import { LoadCall } from './load-call.ts'
+import { readReceipts } from './read-receipts.ts'
 import type { ReceiptBook } from './receipt-book.ts'
 import { receiptText } from './receipt-text.ts'
 import { type Lend, tryLoad } from './try-load.ts'
+
+const MAX_ERROR_CHARACTERS = 300
 
 /** A driver whose inserts call a team's `write`, whose reads call its `find`, and whose `setUp` tries both. */
 export function withLoad(driver: Driver, load: Load, book: ReceiptBook): Driver {
@@ -23,8 +23,19 @@ export function withLoad(driver: Driver, load: Load, book: ReceiptBook): Driver 
       const to = { ...given, options: { ...given.options, hasLoad: true } }
       const connection = await driver.open(to)
       const lend = lendOf(connection)
-      const run: Connection['run'] = (operation, mayHappen) =>
-        lend((channel) => send({ load, book, channel, mayHappen }, operation), operation.latest)
+      const run: Connection['run'] = (operation, beforeRequest) => {
+        const { kind, key, index, value } = operation
+        const options = { seed: value ?? `${key}/${index}`, beforeRequest }
+        if (kind === 'insert') return lend((channel) => write(load, new LoadCall(channel, options)))
+        return read(lend, operation, (channel) =>
+          readReceipts(
+            load,
+            book,
+            key,
+            () => new LoadCall(channel, { ...options, keepsStacks: true }),
+          ),
+        )
+      }
       return {
         server: connection.server,
         get isClosed() {
@@ -53,37 +64,33 @@ function lendOf(connection: Connection): Lend {
   throw new UnsupportedError("This database's driver can't run a load of your own.")
 }
 
-interface Attempt {
-  readonly load: Load
-  readonly book: ReceiptBook
-  readonly channel: LoadChannel
-  readonly mayHappen: () => void
+async function write(load: Load, call: LoadCall): Promise<OperationAnswer> {
+  return { outcome: 'ok', receipt: receiptText(await call.run((tools) => load.write(tools))) }
 }
 
-async function send(
-  { load, book, channel, mayHappen }: Attempt,
-  { kind, key, index, value }: PlannedOperation,
+/** An error of the team's own `find`, as opposed to an outage. */
+type FindError = Required<Pick<OperationAnswer, 'error' | 'stack'>>
+
+async function read(
+  lend: Lend,
+  { latest }: PlannedOperation,
+  body: (channel: LoadChannel) => Promise<OperationAnswer>,
 ): Promise<OperationAnswer> {
-  const call = (): LoadCall =>
-    new LoadCall(channel, { seed: value ?? `${key}/${index}`, beforeRequest: mayHappen })
-  if (kind === 'insert') {
-    return { outcome: 'ok', receipt: receiptText(await call().run((tools) => load.write(tools))) }
-  }
-  const sought = book.of(key)
-  if (sought.length === 0) {
-    if (book.sample === undefined) throw new Error('no receipt to look for')
-    sought.push([book.sample, []])
-  }
-  const found: FoundValue[] = []
-  const missed: string[] = []
-  for (let from = 0; from < sought.length; from += RECEIPTS_AT_ONCE) {
-    const part = sought.slice(from, from + RECEIPTS_AT_ONCE)
-    const texts = part.map(([receipt]) => receipt)
-    // An answer for no receipt is a row whose id another write has taken over.
-    const { positions } = await findReceipts(load, call(), texts)
-    for (const at of positions) for (const id of part[at]?.[1] ?? []) found.push({ value: id })
-    const shown = new Set(positions)
-    for (const [at, [, ids]] of part.entries()) if (!shown.has(at)) missed.push(...ids)
-  }
-  return { outcome: 'ok', found, missed }
+  let thrown: FindError | undefined
+  const use = (channel: LoadChannel): Promise<OperationAnswer> =>
+    body(channel).catch((error: unknown) => {
+      if (!channel.isOutage(error) && !(error instanceof NoAnswerInTime)) thrown = findError(error)
+      throw error
+    })
+  const answer = await lend(use, latest).catch((error: unknown): OperationAnswer => {
+    if (!thrown) throw error
+    return { outcome: 'info' }
+  })
+  return { ...answer, ...thrown }
+}
+
+function findError(error: unknown): FindError {
+  const places = (error instanceof Error && error.stack?.match(/agent\.mjs:\d+:\d+/g)) || []
+  const text = messageOf(error).slice(0, MAX_ERROR_CHARACTERS)
+  return { error: `your find threw "${text}"`, stack: places.join(' ') }
 }
