@@ -1,5 +1,11 @@
-import { type ActiveFault, cause, undoFault } from '../../../faults/active-fault.ts'
-import { type Fault, type FaultEffect, type FaultPlan, titleOf } from '../../../faults/fault.ts'
+import { type ActiveFault, cause, type Inject, undoFault } from '../../../faults/active-fault.ts'
+import {
+  type Fault,
+  type FaultContext,
+  type FaultEffect,
+  type FaultPlan,
+  titleOf,
+} from '../../../faults/fault.ts'
 import { orAbsent } from '../../../cluster/kube/client/cluster.ts'
 import { InconclusiveError } from '../../../base/model/errors.ts'
 import { FaultEvents } from '../../run/fault-events.ts'
@@ -34,103 +40,164 @@ export async function causeFault<Params, Plan extends FaultPlan, Effect extends 
   newGuards = (): Guards<Params> => new Guards(context, fault, params),
 ): Promise<ActiveFault<Plan, Effect>> {
   refuseUndeclared(context, fault.name)
-  const title = titleOf(fault)
   await context.ready()
-  const { run, seams, faultState } = context
-  const { timeline } = run
+  const title = titleOf(fault)
   const guards = newGuards()
-  const announced = new FaultEvents(run, title)
+  const announced = new FaultEvents(context.run, title)
   context.control.whenHealed?.(() => announced.end())
   const id = randomLetters(8)
-  // The record exists once the guards have cleared the fault.
-  let record: FaultRecord
-  const faultContext = seams.faultContext({
+  const { load } = context.faultState
+  const faultContext = context.seams.faultContext({
     ...context.faultContext,
-    ...(faultState.load && { holdMs: faultState.load.holdMs }),
-    events: recording(timeline, announced, () => record),
+    ...(load && { holdMs: load.holdMs }),
+    events: recording(context, id, announced),
     timerMs: () => guards.outage.timerMs,
     confirm: () => guards.confirm(),
   })
   const given = await guards.awaitTarget((target) => fault.plan(faultContext, target))
-  const early = new EarlyEnd(context)
-  const watch = new HarmWatch(context, early)
-  let noteSeen: (() => void) | undefined
-  const guarded = async <Made extends FaultEffect>(
+  const steps = new FaultSteps({
+    context,
+    fault,
+    id,
+    subject,
+    params,
+    guards,
+    announced,
+    faultContext,
+  })
+  const about = { faultId: id, subject, text: title }
+  return spanFromBegin(context.run.timeline, about, (begin) => steps.run(given, begin))
+}
+
+interface Causing<Params, Plan extends FaultPlan, Effect extends FaultEffect> {
+  readonly context: ScenarioContext
+  readonly fault: Fault<Params, Plan, Effect>
+  readonly id: string
+  readonly subject: string
+  readonly params: (snapshot: ClusterSnapshot) => Promise<Params>
+  readonly guards: Guards<Params>
+  readonly announced: FaultEvents
+  readonly faultContext: FaultContext
+}
+
+/** The steps of one fault: it is cleared, injected, observed and healed. */
+class FaultSteps<Params, Plan extends FaultPlan, Effect extends FaultEffect> {
+  readonly #causing: Causing<Params, Plan, Effect>
+  readonly #early: EarlyEnd
+  readonly #harm: HarmWatch
+  #noteSeen: (() => void) | undefined
+
+  constructor(causing: Causing<Params, Plan, Effect>) {
+    this.#causing = causing
+    this.#early = new EarlyEnd(causing.context)
+    this.#harm = new HarmWatch(causing.context, this.#early)
+  }
+
+  /** Returns once the fault is observed. The last step is the result's `heal`. */
+  async run(given: Params, begin: () => void): Promise<ActiveFault<Plan, Effect>> {
+    const { context, fault, faultContext, id } = this.#causing
+    const clearAndInject: Inject = async (plan, inject) => {
+      await this.#clear(plan)
+      return this.#inject(plan, inject)
+    }
+    const active = await this.#observe(cause(fault, faultContext, given, clearAndInject, begin))
+    const watch = new LastingWatch(context, watchingNewNodes(context, fault), faultContext, active)
+    void this.#early.asked.then(() => watch.stop())
+    const handle = printedAsFault(titleOf(fault), {
+      ...active,
+      heal: (options) => this.#heal(active, watch, options),
+    })
+    recordOf(context, id).seen = { handle, watch }
+    return handle
+  }
+
+  /** Lets the guards judge the plan. Nothing has been changed if this throws. */
+  async #clear(plan: FaultPlan): Promise<void> {
+    const { context, fault, subject, guards, announced } = this.#causing
+    const { caused } = context.faultState
+    const text = `check that ${titleOf(fault)} is safe for ${subject.replaceAll('/', ' ')}`
+    await announced.prepare(plan, context.databaseNamespace)
+    await context.run.timeline.span('step', { text }, () => guards.clear(plan, this.#harm))
+    await proveBefore(caused, plan)
+    // Somebody may be repairing the cluster, and the scenario can't pass any more.
+    const endedEarly = howEndedEarly(caused)
+    if (endedEarly !== undefined) throw new InconclusiveError(endedEarly)
+  }
+
+  /** Records the fault and its undo, makes its changes, and lets the guards watch it. */
+  async #inject<Made extends FaultEffect>(
     plan: FaultPlan,
     inject: () => Promise<Made>,
-  ): Promise<Made> => {
-    const text = `check that ${title} is safe for ${subject.replaceAll('/', ' ')}`
-    await announced.prepare(plan, context.databaseNamespace)
-    await timeline.span('step', { text }, () => guards.clear(plan, watch))
-    await proveBefore(faultState.caused, plan)
-    // Somebody may be repairing the cluster, and the scenario can't pass any more.
-    const endedEarly = howEndedEarly(faultState.caused)
-    if (endedEarly !== undefined) throw new InconclusiveError(endedEarly)
-    record = new FaultRecord({ id, fault, plan, limit: guards.outage.limit, timeline })
-    if (faultState.caused.length === 0) context.atEnd(async () => tellHoldEffect(context))
-    faultState.caused.push(record)
+  ): Promise<Made> {
+    const { context, fault, id, params, guards, announced, faultContext } = this.#causing
+    const { timeline } = context.run
+    const record = new FaultRecord({ id, fault, plan, limit: guards.outage.limit, timeline })
+    const { caused } = context.faultState
+    if (caused.length === 0) context.atEnd(async () => tellHoldEffect(context))
+    caused.push(record)
     await closeSessions(context, plan)
-    noteSeen = context.control.fault?.(title)
+    this.#noteSeen = context.control.fault?.(titleOf(fault))
     const undo = (): Promise<void> => undoFault(fault, faultContext, plan, record)
     undoAtEnd(context, fault, record, undo)
-    const made = await seams.fault(context, plan, inject)
+    const made = await context.seams.fault(context, plan, inject)
     const effect = keepZoneClosed(context, fault, plan, made, {
-      over: early.signal,
+      over: this.#early.signal,
       refuse: () => params(context.snapshot()),
     })
     record.changes = effect.changes
-    early.injected(() => record.heal('guard', undo))
-    guards.outage.watch(early)
+    this.#early.injected(() => record.heal('guard', undo))
+    guards.outage.watch(this.#early)
     guards.gate.injected(effect)
     // A deletion is over once it has happened. Nothing stays closed because of it.
     if (effect.changes.length === 0) void announced.end()
     return effect
   }
-  return spanFromBegin(timeline, { faultId: id, subject, text: title }, async (begin) => {
-    const observed = cause(fault, faultContext, given, guarded, begin)
+
+  /** Waits until the fault is seen to act, unless a guard ends it first. */
+  async #observe(observed: Promise<ActiveFault<Plan, Effect>>): Promise<ActiveFault<Plan, Effect>> {
     // Kubernetes needs a minute to notice a lost node, and a volume may not have that long.
-    const active = await Promise.race([observed, early.ended])
+    const active = await Promise.race([observed, this.#early.ended])
     if (!('heal' in active)) {
-      const error = await watch.errorOf(active)
+      const error = await this.#harm.errorOf(active)
       // This one also names the risks behind the harm.
-      context.control.spoil?.(error)
+      this.#causing.context.control.spoil?.(error)
       throw error
     }
-    noteSeen?.()
-    const lasting = new LastingWatch(
-      context,
-      watchingNewNodes(context, fault),
-      faultContext,
-      active,
-    )
-    void early.asked.then(() => lasting.stop())
-    const handle = printedAsFault(title, {
-      ...active,
-      heal: async (options) => {
-        if (record.state === 'active') await faultState.load?.beforeHeal()
-        const ended = await early.release()
-        if (!ended && record.state !== 'healed')
-          return record.heal('scenario', () => checkAndHeal(context, active, lasting, options))
-        // A trial goes on after harm, to count what was lost until then.
-        if (ended && !ended.harm) throw await watch.errorOf(ended)
-        if (options?.waits !== false) await active.recovered()
-      },
-    })
-    record.seen = { handle, watch: lasting }
-    return handle
-  })
+    this.#noteSeen?.()
+    return active
+  }
+
+  async #heal(
+    active: ActiveFault<Plan, Effect>,
+    watch: LastingWatch,
+    options: Parameters<ActiveFault['heal']>[0],
+  ): Promise<void> {
+    const { context, id } = this.#causing
+    const record = recordOf(context, id)
+    if (record.state === 'active') await context.faultState.load?.beforeHeal()
+    const ended = await this.#early.release()
+    if (!ended && record.state !== 'healed')
+      return record.heal('scenario', () => checkAndHeal(context, active, watch, options))
+    // A trial goes on after harm, to count what was lost until then.
+    if (ended && !ended.harm) throw await this.#harm.errorOf(ended)
+    if (options?.waits !== false) await active.recovered()
+  }
+}
+
+/** A fault has its record once the guards have cleared it. */
+function recordOf({ faultState }: ScenarioContext, id: string): FaultRecord {
+  const record = faultState.caused.find((one) => one.id === id)
+  if (!record) throw new Error(`The fault ${id} has not been cleared.`)
+  return record
 }
 
 /** Gives a fault's events its id, notes their times in its record, and tells Kubernetes of them. */
-function recording(
-  timeline: Timeline,
-  announced: FaultEvents,
-  recordOf: () => FaultRecord,
-): EventSink {
+function recording(context: ScenarioContext, id: string, announced: FaultEvents): EventSink {
+  const { timeline } = context.run
   return {
     emit: (event) => {
       if (!event.kind.startsWith('fault.')) return timeline.emit(event)
-      const [record, atMs] = [recordOf(), timeline.nowMs()]
+      const [record, atMs] = [recordOf(context, id), timeline.nowMs()]
       timeline.emit({ ...event, atMs, faultId: record.id })
       if (event.kind === 'fault.planned') {
         record.beganAtMs = atMs
