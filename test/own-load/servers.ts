@@ -1,3 +1,4 @@
+import type { Address } from '../../lib/base/model/driver.ts'
 import { until } from '../../lib/base/std/poll.ts'
 import type { OperationAccess } from '../../lib/traffic/driver/client/access.ts'
 import { freeAddress, LabImage } from '../../lib/traffic/driver/testing/lab-image.ts'
@@ -22,32 +23,61 @@ export function accessTo(port: number, options: OperationAccess['options'] = {})
   }
 }
 
-export function startPostgresql(): Promise<SqlServer> {
+export function startPostgresql(address?: Address): Promise<SqlServer> {
   // Without `--pdeathsig`, the change of user would let the server outlive the test.
   const bin =
     'setpriv --reuid=postgres --regid=postgres --clear-groups --pdeathsig=keep /usr/lib/postgresql/17/bin'
-  return start('patroni', (port) => ({
+  return start('patroni', address, ({ host, port }) => ({
     install: `${bin}/initdb --auth=trust --no-sync --encoding=UTF8 /tmp/data`,
-    serve: `${bin}/postgres -D /tmp/data -k /tmp -h 127.0.0.1 -p ${port}`,
-    client: `${bin}/psql -h 127.0.0.1 -p ${port} -Atc`,
+    serve: `${bin}/postgres -D /tmp/data -k /tmp -h ${host} -p ${port}`,
+    client: `${bin}/psql -h ${host} -p ${port} -Atc`,
   }))
 }
 
 export function startMysql(): Promise<SqlServer> {
   const mysqld = 'mysqld --no-defaults --user=root --datadir=/tmp/data'
-  return start('mysql', (port) => ({
+  return start('mysql', undefined, ({ port }) => ({
     install: `${mysqld} --initialize-insecure`,
     serve: `${mysqld} --socket=/tmp/socket --bind-address=127.0.0.1 --port=${port} --loose-mysqlx=OFF`,
     client: `mysql --no-defaults -h 127.0.0.1 -P ${port} -u root -Ne`,
   }))
 }
 
+/** PgBouncer in transaction mode. It gives each transaction to the next of its connections. */
+export async function startPgbouncer(
+  hosts: readonly string[],
+  port: number,
+): Promise<AsyncDisposable & Pick<SqlServer, 'access'>> {
+  const [image, address] = [await LabImage.unpack('pgbouncer'), await freeAddress()]
+  const lines = [
+    '[databases]',
+    `postgres = host=${hosts.join()} port=${port} user=postgres`,
+    '[pgbouncer]',
+    `listen_addr = ${address.host}`,
+    `listen_port = ${address.port}`,
+    'unix_socket_dir =',
+    'auth_type = any',
+    'pool_mode = transaction',
+    'server_round_robin = 1',
+  ]
+  await image.write('pgbouncer.ini', lines.join('\n'))
+  await image.run('chmod', 'a+rX', '/', '/pgbouncer.ini')
+  const user = 'setpriv --reuid=998 --regid=996 --clear-groups --pdeathsig=keep'.split(' ')
+  await image.serve(address, ...user, 'pgbouncer', '/pgbouncer.ini')
+  return { access: asProxy(accessTo(address.port)), [Symbol.asyncDispose]: () => image.remove() }
+}
+
+export function asProxy(access: OperationAccess): OperationAccess {
+  return { ...access, application: { readPort: access.port, isProxied: true } }
+}
+
 async function start(
   name: string,
-  commandsFor: (port: number) => Record<'install' | 'serve' | 'client', string>,
+  wanted: Address | undefined,
+  commandsFor: (address: Address) => Record<'install' | 'serve' | 'client', string>,
 ): Promise<SqlServer> {
-  const [image, address] = [await LabImage.unpack(name), await freeAddress()]
-  const { install, serve, client } = commandsFor(address.port)
+  const [image, address] = [await LabImage.unpack(name), wanted ?? (await freeAddress())]
+  const { install, serve, client } = commandsFor(address)
   const sql = async (statements: string): Promise<string[]> =>
     (await image.run(...client.split(' '), statements)).split('\n')
   const crash = async (): Promise<void> => {

@@ -104,7 +104,7 @@ describe.for([false, true])('behind a proxy: %s', (isProxied) => {
         ...orders,
         write: (tools) => write(tools).then((id) => tools.query('SELECT 1 / 0').catch(() => id)),
       },
-      isProxied ? /^refused.*division by zero.*transaction\(\)/ : /^accepted/,
+      /^accepted/,
     ],
     ['a missing table', findBy('SELECT $1 FROM order_s'), /^refused: Your find.*"order_s"/],
     [
@@ -117,7 +117,7 @@ describe.for([false, true])('behind a proxy: %s', (isProxied) => {
       { ...orders, write: caught },
       /^refused.*(rolled back|aborted)/,
     ],
-    ['a missing COMMIT', after('BEGIN'), isProxied ? /^accepted/ : /^refused.*missed 1 of/],
+    ['a missing COMMIT', after('BEGIN'), /^refused.*open transaction/],
     ['a lost connection', after('SELECT pg_terminate_backend(pg_backend_pid())'), /^retried/],
     [
       'a connection that is lost at the commit, after a failed transaction',

@@ -142,15 +142,10 @@ export interface Connection<Details = unknown> {
    * @param mayHappen to be called right before the step after which the operation may have happened
    */
   run?(operation: PlannedOperation, mayHappen: () => void): Promise<OperationAnswer>
-  /**
-   * @internal Runs one operation of a team's own load.
-   *
-   * @param onRefusedCommit called if the connection's own commit fails, and no outage is the cause
-   */
+  /** @internal Runs one operation of a team's own load. */
   lend?(
     use: (channel: LoadChannel) => Promise<OperationAnswer>,
     latest?: true,
-    onRefusedCommit?: (error: unknown) => void,
   ): Promise<OperationAnswer>
   /** Ends the connection at once, also in the middle of an operation. */
   close(): void | Promise<void>

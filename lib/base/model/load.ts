@@ -19,6 +19,10 @@ export interface LoadTools {
   readonly query: <Row = AnyRow>(
     statement: string,
     parameters?: readonly unknown[],
+    options?: {
+      /** For Cassandra: `ONE`, `QUORUM`, `ALL` or another level. Default: that of the clients. */
+      readonly consistency?: string | undefined
+    },
   ) => Promise<Rows<Row>>
   /** MySQL and PostgreSQL: commits the queries of `body` together, or rolls them back if it throws. */
   readonly transaction: <Result>(body: (tools: LoadTools) => Promise<Result>) => Promise<Result>
@@ -57,9 +61,26 @@ export function defineLoad<Given extends Receipt>(load: Load<Given>): Load<Given
 /** Whether a value of a receipt is another spelling of this value of a column. */
 export type ColumnType = (given: unknown, stored: unknown) => boolean
 
+/** The answer to one statement of a team's load. */
+export interface QueryResult {
+  readonly rows: Rows<object>
+  /** By name, the columns whose values have several spellings. */
+  readonly types: ReadonlyMap<string, ColumnType>
+  /** Whether the statement gave other rows before these, as a procedure can. */
+  readonly hasEarlierRows?: boolean
+}
+
 /** What a driver's connection lends to one operation of a team's load. */
 export interface LoadChannel {
-  readonly query?: (statement: string, parameters: readonly unknown[]) => Promise<Rows<object>>
+  readonly query?: (
+    statement: string,
+    parameters: readonly unknown[],
+    options: { readonly isRead: boolean; readonly consistency?: string | undefined },
+  ) => Promise<QueryResult>
+  /** The values that `query` takes as `consistency`. Default: none. */
+  readonly consistencies?: readonly string[]
+  /** Called when `write` or `find` has returned. @throws if some of its work is not committed */
+  readonly checkCommitted?: (isRead: boolean) => void
   readonly transaction?: <Result>(body: () => Promise<Result>) => Promise<Result>
   readonly fetch?: LoadTools['fetch']
   /** Whether a request failed because its connection was lost, or the service was unavailable. */

@@ -7,7 +7,8 @@ import { type Attempt, type OperationConnection, send } from './sql-operations.t
 import { textsAt } from '../../base/std/fields.ts'
 import { OwnStatements } from '../../traffic/driver/client/own-statements.ts'
 import { sendOwn, tryOwn } from './own-sql.ts'
-import { sqlChannel } from './sql-channel.ts'
+import { ProxiedLoad } from './proxied-load.ts'
+import { SqlChannel } from './sql-channel.ts'
 
 export { OPERATION_DEADLINE_MS } from '../../traffic/driver/client/access.ts'
 
@@ -30,16 +31,12 @@ export function sqlConnection(
   const own = OwnStatements.of(options)
   const isWrapped = isProxied && role === 'write'
   const aside = { connection, schema, mayHappen: () => undefined }
-  const onServer = async (
-    work: () => Promise<OperationAnswer>,
-    onRefusedCommit?: (error: unknown) => void,
-  ): Promise<OperationAnswer> => {
-    const answer = await (isWrapped
-      ? onPrimaryBehindProxy(aside, identity, work, onRefusedCommit)
-      : work())
+  const withWarning = (answer: OperationAnswer): OperationAnswer => {
     const { warning } = connection
     return warning === undefined ? answer : { ...answer, warning }
   }
+  const onServer = async (work: () => Promise<OperationAnswer>): Promise<OperationAnswer> =>
+    withWarning(await (isWrapped ? onPrimaryBehindProxy(aside, identity, work) : work()))
   const run: Connection['run'] = (operation, mayHappen) => {
     const attempt = { connection, mayHappen, schema }
     return onServer(
@@ -56,17 +53,18 @@ export function sqlConnection(
     },
     run,
     ...setsByRun(run),
-    lend: (use, _latest, onRefusedCommit) =>
-      onServer(async () => {
-        try {
-          return await use(sqlChannel(connection, isWrapped))
-        } catch (error) {
-          // PostgreSQL takes no further statement in a transaction that has failed.
-          if (isWrapped && error instanceof UnsupportedError)
-            await connection.query('ROLLBACK', []).catch(() => connection.destroy())
-          throw error
-        }
-      }, onRefusedCommit),
+    async lend(use) {
+      const proxied = isWrapped ? new ProxiedLoad(connection, identity) : undefined
+      try {
+        const answer = await use(new SqlChannel(proxied ?? connection))
+        return withWarning((await proxied?.finish(answer)) ?? answer)
+      } catch (error) {
+        // Only the trial of a load uses a connection again after an error.
+        if (error instanceof UnsupportedError && connection.isInTransaction)
+          await connection.queryOwn('ROLLBACK', []).catch(() => connection.destroy())
+        throw error
+      }
+    },
     async setUp() {
       const statements = loadSchema(schema).slice((await hasSchema()) ? 1 : 0)
       for (const statement of statements) await connection.query(statement, [])

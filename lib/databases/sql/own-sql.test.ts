@@ -18,7 +18,9 @@ function shop(change: Partial<Statements>) {
     server: undefined,
     isDestroyed: false,
     isOutage: () => false,
-    queryOwn: async (statement) => database.prepare(statement).all(),
+    isInTransaction: false,
+    commitsEachStatement: true,
+    queryOwn: () => Promise.reject(new Error('Statements are no load.')),
     destroy: () => undefined,
     query: async (statement) => database.prepare(statement).all(),
     async execute(statement, given) {

@@ -1,9 +1,25 @@
 import type { FoundValue, OperationAnswer, PlannedOperation } from '../../base/model/operation.ts'
 import { codeOf } from '../../traffic/driver/client/operation-outcome.ts'
-import type { Rows } from '../../base/model/load.ts'
+import type { QueryResult } from '../../base/model/load.ts'
+
+/** What a team's load needs of a connection. */
+export interface LoadConnection {
+  /** What the server has said after the last statement of `queryOwn`, also if that has failed. */
+  readonly isInTransaction: boolean
+  /** Runs a statement of the team's `write`, or of its `find`. */
+  queryOwn(
+    statement: string,
+    parameters: readonly unknown[],
+    isRead?: boolean,
+  ): Promise<QueryResult>
+  /** Whether a statement failed because the connection was lost, or the server was unavailable. */
+  isOutage(error: unknown): boolean
+}
 
 /** A client's connection with a server that speaks SQL. */
-export interface OperationConnection {
+export interface OperationConnection extends LoadConnection {
+  /** Whether a statement outside a transaction commits by itself. */
+  readonly commitsEachStatement: boolean
   /** The server that answers, as it says itself; undefined behind a proxy, where it can change. */
   readonly server: string | undefined
   /** Whether the connection can't be used any more. */
@@ -18,10 +34,6 @@ export interface OperationConnection {
     statement: string,
     values: { key: string; id?: string },
   ): Promise<{ rows: readonly (readonly unknown[])[]; changed: number | null }>
-  /** Runs a statement of a team's load, as a scenario's `query` does. */
-  queryOwn(statement: string, parameters: readonly unknown[]): Promise<Rows<object>>
-  /** Whether a statement failed because the connection was lost, or the server was unavailable. */
-  isOutage(error: unknown): boolean
   /** The server's warning about the last statement. */
   readonly warning?: string | undefined
   /** Ends the connection at once. */

@@ -12,7 +12,8 @@ import type { CassandraOptions } from './access.ts'
 import { CONSISTENCY_CODE, QUERY_CONSISTENCY_CODE } from './consistency-code.ts'
 import { driverLogin } from './driver-login.ts'
 import { loadSchema } from './load-schema.ts'
-import { openSession, queryOwn } from './query-session.ts'
+import { queryOfLoad, refuseWeakerRead } from './load-query.ts'
+import { openSession } from './query-session.ts'
 import { inspect } from './storage.ts'
 import { bind, type Statements } from '../../../base/model/statements.ts'
 import { NOT_APPLIED, OwnStatements } from '../../../traffic/driver/client/own-statements.ts'
@@ -80,7 +81,7 @@ const FIND_KEYSPACE = 'SELECT keyspace_name FROM system_schema.keyspaces WHERE k
 /** Sends operations to each node in turn. A request is sent once or not at all. */
 class Operations {
   readonly #client: Client
-  readonly #consistency: number
+  readonly #level: CassandraOptions['consistency']
   readonly #keyspace: string
   readonly #own: OwnStatements | undefined
   readonly #serial: number
@@ -88,7 +89,7 @@ class Operations {
 
   constructor(client: Client, { options, dataName }: ConnectOptions<CassandraOptions>) {
     this.#client = client
-    this.#consistency = CONSISTENCY_CODE[options.consistency]
+    this.#level = options.consistency
     this.#keyspace = dataName
     this.#own = OwnStatements.of(options)
     this.#serial =
@@ -110,21 +111,23 @@ class Operations {
     latest?: true,
   ): Promise<OperationAnswer> {
     let coordinator: string | undefined
-    const query: LoadChannel['query'] = async (statement, parameters) => {
-      const answer = await this.#atLevel(latest, (consistency) =>
-        queryOwn(this.#client, statement, parameters, {
-          consistency,
-          serialConsistency: this.#serial,
-        }),
+    const query: LoadChannel['query'] = async (statement, parameters, options) => {
+      const { isRead, consistency = this.#level } = options
+      if (isRead) refuseWeakerRead(consistency, this.#level)
+      const result = await this.#atLevel(latest, consistency, (level) =>
+        queryOfLoad(this.#client, statement, parameters, level),
       )
-      coordinator = answer.coordinator
-      return answer.rows
+      coordinator = result.coordinator
+      return result
     }
-    const answer = await use({ query, isOutage }).catch((error: unknown): OperationAnswer => {
-      if (!(error instanceof cassandra.errors.DriverError)) throw error
-      coordinator = coordinatorOf(error)
-      return { ...failureOf(error), outcome: 'info' }
-    })
+    const consistencies = Object.keys(QUERY_CONSISTENCY_CODE)
+    const answer = await use({ query, isOutage, consistencies }).catch(
+      (error: unknown): OperationAnswer => {
+        if (!(error instanceof cassandra.errors.DriverError)) throw error
+        coordinator = coordinatorOf(error)
+        return { ...failureOf(error), outcome: 'info' }
+      },
+    )
     return coordinator === undefined ? answer : { ...answer, coordinator }
   }
 
@@ -207,24 +210,27 @@ class Operations {
   }
 
   #read(statement: string, key: readonly string[], latest?: true): Promise<OperationAnswer> {
-    return this.#atLevel(latest, (consistency) => this.#readPages(statement, key, consistency))
+    return this.#atLevel(latest, this.#level, (level) =>
+      this.#readPages(statement, key, CONSISTENCY_CODE[level]),
+    )
   }
 
   /** A read of the latest state asks as many replicas as are up, whatever the clients' level is. */
-  async #atLevel<Answer>(
+  async #atLevel<Answer, Level extends string>(
     latest: true | undefined,
-    send: (consistency: number) => Promise<Answer>,
+    usual: Level,
+    send: (level: Level | 'ALL' | 'QUORUM' | 'TWO') => Promise<Answer>,
   ): Promise<Answer> {
     for (const level of latest ? (['ALL', 'QUORUM', 'TWO'] as const) : []) {
       try {
-        return await send(CONSISTENCY_CODE[level])
+        return await send(level)
       } catch (error) {
         const isUnavailable =
           error instanceof cassandra.errors.ResponseError && error.code === UNAVAILABLE
         if (!isUnavailable) throw error
       }
     }
-    return send(this.#consistency)
+    return send(usual)
   }
 
   /** Reads a partition page by page. The read is `ok` if every page was. */
@@ -254,7 +260,8 @@ class Operations {
   }
 
   #options(): QueryOptions {
-    return { consistency: this.#consistency, prepare: this.#own !== undefined, isIdempotent: false }
+    const consistency = CONSISTENCY_CODE[this.#level]
+    return { consistency, prepare: this.#own !== undefined, isIdempotent: false }
   }
 
   /**
@@ -288,6 +295,7 @@ function driverOptions({ host, port, login, options }: ConnectOptions<CassandraO
     },
     socketOptions: { connectTimeout: CONNECT_TIMEOUT_MS, readTimeout },
     queryOptions: { prepare: false, isIdempotent: false },
+    ...(Reflect.get(options, 'hasLoad') === true && { encoding: { map: Map } }),
     // A silent node would hold up the first use of a statement.
     prepareOnAllHosts: false,
     isMetadataSyncEnabled: false,

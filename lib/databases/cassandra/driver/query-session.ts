@@ -1,4 +1,5 @@
-import cassandra, { type Client, type QueryOptions } from 'cassandra-driver'
+import { isUtf8 } from 'node:buffer'
+import cassandra, { type Client, type QueryOptions, type types as Types } from 'cassandra-driver'
 import {
   type QuerySession,
   type SessionOptions,
@@ -58,7 +59,11 @@ export async function queryOwn(
   statement: string,
   parameters: readonly unknown[],
   options: QueryOptions,
-): Promise<{ readonly rows: object[]; readonly coordinator: string }> {
+): Promise<{
+  readonly rows: object[]
+  readonly columns: Types.ResultSet['columns']
+  readonly coordinator: string
+}> {
   // Only a prepared statement tells the library the types of the parameters.
   const asked = { ...options, prepare: parameters.length > 0 }
   const rows: object[] = []
@@ -69,7 +74,8 @@ export async function queryOwn(
       ...paging,
     })
     rows.push(...(page.rows ?? []).map((row) => plainFields(row)))
-    if (!page.pageState) return { rows, coordinator: page.info.queriedHost }
+    if (!page.pageState)
+      return { rows, columns: page.columns ?? [], coordinator: page.info.queriedHost }
     paging = { pageState: page.pageState }
   }
 }
@@ -88,6 +94,13 @@ function plain(value: unknown): unknown {
   // oxlint-disable-next-line typescript/no-base-to-string -- Each of these classes has its own.
   if (shown) return String(value)
   if (value instanceof types.Tuple) return plain(value.elements)
+  if (value instanceof Map) return plainFields(Object.fromEntries([...value].map(withTextKey)))
   if (Array.isArray(value)) return value.map((item) => plain(item))
   return Object.getPrototypeOf(value) === Object.prototype ? plainFields(value) : value
+}
+
+/** Only a load gets maps. The library's own text for a key drops milliseconds, and mangles bytes. */
+function withTextKey([key, value]: readonly [unknown, unknown]): [string, unknown] {
+  if (key instanceof Date) return [key.toISOString(), value]
+  return [Buffer.isBuffer(key) && !isUtf8(key) ? `0x${key.toString('hex')}` : String(key), value]
 }

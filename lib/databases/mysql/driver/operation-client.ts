@@ -7,11 +7,13 @@ import {
 import { connect as connectSocket, type Socket } from 'node:net'
 import { codeOf } from '../../../traffic/driver/client/operation-outcome.ts'
 import type { ConnectOptions, Driver, DriverOptions } from '../../../base/model/driver.ts'
+import type { QueryResult } from '../../../base/model/load.ts'
 import { sqlConnection } from '../../sql/operation-client.ts'
 import { refusesWrites } from '../../sql/proxied-attempt.ts'
 import type { OperationConnection } from '../../sql/sql-operations.ts'
 import { connectionLogin } from './connection-login.ts'
-import { EXACT_VALUES, openSession, queryOwn } from './query-session.ts'
+import { LoadSession } from './load-session.ts'
+import { EXACT_VALUES, openSession } from './query-session.ts'
 import { failureOfError, isUnavailable } from './sql-failure.ts'
 import { readStorage } from './storage.ts'
 import { bind } from '../../../base/model/statements.ts'
@@ -80,6 +82,7 @@ class MySqlOperationConnection implements OperationConnection {
   readonly server: string | undefined
   readonly #socket: Socket
   readonly #connection: Connection
+  readonly #load: LoadSession
 
   /**
    * Connects, and asks the server for its id and its role.
@@ -114,7 +117,9 @@ class MySqlOperationConnection implements OperationConnection {
         await connection.query(`SET SESSION ${IDLE_LIMIT}`).catch((error: unknown) => {
           if (failureOfError(error) === 'connection') throw error
         })
-        return new MySqlOperationConnection(socket, connection)
+        const proxied = new MySqlOperationConnection(socket, connection)
+        if (options['hasLoad'] === true) await proxied.#load.readStatus()
+        return proxied
       }
       await connection.query(
         `SET SESSION innodb_lock_wait_timeout = ${LOCK_WAIT_SECONDS}, ${IDLE_LIMIT}`,
@@ -132,6 +137,7 @@ class MySqlOperationConnection implements OperationConnection {
   private constructor(socket: Socket, connection: Connection, server?: string) {
     this.#socket = socket
     this.#connection = connection
+    this.#load = new LoadSession(connection)
     this.server = server
   }
 
@@ -163,8 +169,16 @@ class MySqlOperationConnection implements OperationConnection {
     return { rows: ofProcedure || answer, changed: null }
   }
 
-  queryOwn(statement: string, parameters: readonly unknown[]): Promise<object[]> {
-    return queryOwn(this.#connection, statement, parameters)
+  get isInTransaction(): boolean {
+    return this.#load.isInTransaction
+  }
+
+  get commitsEachStatement(): boolean {
+    return this.#load.commitsEachStatement
+  }
+
+  queryOwn(statement: string, parameters: readonly unknown[]): Promise<QueryResult> {
+    return this.#load.query(statement, parameters)
   }
 
   isOutage(error: unknown): boolean {

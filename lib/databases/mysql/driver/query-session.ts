@@ -51,23 +51,32 @@ export async function openSession(to: SessionOptions): Promise<QuerySession> {
  * Parameters go through a prepared statement. The library's `query` would quote them into the text,
  * which is unsafe with NO_BACKSLASH_ESCAPES, and turns objects into SQL.
  */
-export async function queryOwn(
+async function queryOwn(
   connection: Connection,
   statement: string,
   parameters: readonly unknown[],
 ): Promise<SqlRow[]> {
-  type Answer = RowDataPacket[] | RowDataPacket[][] | ResultSetHeader
   const [sql, values] = expandLists(statement, parameters)
   const [answer] = await (values.length === 0
     ? connection.query<Answer>(sql)
     : connection.execute<Answer>({ sql, values }))
+  return rowsOf(answer)
+}
+
+export type Answer = RowDataPacket[] | RowDataPacket[][] | ResultSetHeader
+
+export function rowsOf(answer: Answer): RowDataPacket[] {
   if (!Array.isArray(answer)) {
     const rows = withAffectedRows([], answer.affectedRows)
     return Object.defineProperty(rows, 'insertId', { value: answer.insertId })
   }
-  // A procedure returns a list of results, and a status at its end.
-  const results = answer.filter((item): item is RowDataPacket[] => Array.isArray(item))
-  return results.at(-1) ?? answer.flat()
+  return resultsOf(answer).at(-1) ?? answer.flat()
+}
+
+/** A procedure returns a list of results, and a status at its end. Other statements have none. */
+export function resultsOf(answer: Answer): RowDataPacket[][] {
+  if (!Array.isArray(answer)) return []
+  return answer.filter((item): item is RowDataPacket[] => Array.isArray(item))
 }
 
 async function roleOf(connection: Connection): ReturnType<QuerySession['role']> {

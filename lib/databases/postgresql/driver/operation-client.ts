@@ -4,11 +4,14 @@ import { codeOf } from '../../../traffic/driver/client/operation-outcome.ts'
 import type { ConnectOptions, Driver } from '../../../base/model/driver.ts'
 import { sqlConnection } from '../../sql/operation-client.ts'
 import type { OperationConnection } from '../../sql/sql-operations.ts'
+import { isControl } from '../../sql/statement-kind.ts'
 import { connectTo, type PostgresqlConnection, query } from './connection.ts'
-import { openSession, queryOwn } from './query-session.ts'
+import { queryOfLoad } from './load-query.ts'
+import { openSession } from './query-session.ts'
 import { inspect } from './storage.ts'
 import { bind } from '../../../base/model/statements.ts'
 import { wordsOf } from '../../../base/model/in-statement.ts'
+import type { QueryResult } from '../../../base/model/load.ts'
 
 /**
  * Classes of SQLSTATE after which a statement in a transaction of its own certainly did nothing:
@@ -66,6 +69,7 @@ class PostgresqlOperationConnection implements OperationConnection {
   readonly server: string | undefined
   warning: string | undefined
   selectPrefix = ''
+  readonly commitsEachStatement = true
   readonly #client: Client
   readonly #socket: Socket
 
@@ -113,7 +117,7 @@ class PostgresqlOperationConnection implements OperationConnection {
     statement: string,
     parameters: readonly (string | number)[],
   ): Promise<readonly Readonly<Record<string, unknown>>[]> {
-    if (statement === 'COMMIT') return this.#send(statement, []).then(() => [])
+    if (statement === 'COMMIT') return this.queryOwn(statement, []).then(() => [])
     this.warning = undefined
     const prefix = statement.startsWith('SELECT') ? this.selectPrefix : ''
     return query(this.#client, prefix + statement, parameters)
@@ -129,16 +133,14 @@ class PostgresqlOperationConnection implements OperationConnection {
     return { rows, changed: rowCount }
   }
 
-  queryOwn(statement: string, parameters: readonly unknown[]): Promise<object[]> {
-    return this.#send(this.selectPrefix + statement, parameters)
+  get isInTransaction(): boolean {
+    return this.#client.getTransactionStatus() !== 'I'
   }
 
-  /** After an error that a team's code has caught, a COMMIT rolls back without an error of its own. */
-  async #send(statement: string, parameters: readonly unknown[]): Promise<object[]> {
+  queryOwn(statement: string, parameters: readonly unknown[]): Promise<QueryResult> {
     this.warning = undefined
-    const { rows, command } = await queryOwn(this.#client, statement, parameters)
-    if (command !== 'ROLLBACK' || wordsOf(statement)[0] !== 'COMMIT') return rows
-    throw new Error('the transaction was rolled back, because one of its statements had failed')
+    const prefix = isControl(wordsOf(statement)[0] ?? '') ? '' : this.selectPrefix
+    return queryOfLoad(this.#client, prefix + statement, parameters)
   }
 
   isOutage(error: unknown): boolean {

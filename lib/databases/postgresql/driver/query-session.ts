@@ -8,7 +8,7 @@ import { exactNumber } from '../../../base/std/exact-number.ts'
 import { connectTo } from './connection.ts'
 
 /** The library returns every `bigint` as text, even the result of `count(*)`. */
-const TYPES: CustomTypesConfig = {
+export const TYPES: CustomTypesConfig = {
   getTypeParser: (id, format) =>
     id === types.builtins.INT8 ? exactNumber : types.getTypeParser(id, format),
 }
@@ -26,7 +26,7 @@ export async function openSession(to: SessionOptions): Promise<QuerySession> {
       )
       return rows[0]?.standby === false ? 'primary' : 'replica'
     },
-    query: async (text, parameters) => (await queryOwn(client, text, parameters)).rows,
+    query: (text, parameters) => queryOwn(client, text, parameters),
     // After FATAL or PANIC the connection is gone, and the commit may have happened.
     codeOf: (error) =>
       error instanceof DatabaseError && error.severity === 'ERROR' ? error.code : undefined,
@@ -35,17 +35,13 @@ export async function openSession(to: SessionOptions): Promise<QuerySession> {
   }
 }
 
-/** Runs a team's statement. `command` is what the server says that it has done. */
-export async function queryOwn(
+async function queryOwn(
   client: Client,
   text: string,
   parameters: readonly unknown[],
-): Promise<{ readonly rows: object[]; readonly command: string | undefined }> {
+): Promise<object[]> {
   const answer = await client.query({ text, values: [...parameters], types: TYPES })
   // Text without parameters may have several statements, each with a result.
   const last: QueryResult<object> | undefined = [answer].flat().at(-1)
-  return {
-    rows: withAffectedRows(last?.rows ?? [], last?.rowCount ?? undefined),
-    command: last?.command,
-  }
+  return withAffectedRows(last?.rows ?? [], last?.rowCount ?? undefined)
 }

@@ -10,6 +10,11 @@ const LOST = new Set(['ECONNRESET', 'ECONNREFUSED', 'EPIPE', 'ETIMEDOUT', 'EHOST
 /** As in a trial's verdict. */
 const SHOWS_WITHIN_MS = 5000
 
+/** The last five make no difference outside a browser. */
+const FETCH_OPTIONS = new Set(
+  'method headers body signal duplex cache credentials keepalive mode priority'.split(' '),
+)
+
 /** The way to an application. Every request goes to the address of `to`. */
 export interface Route {
   readonly to: ConnectOptions
@@ -66,10 +71,23 @@ export async function readBody(response: AsyncIterable<Buffer>): Promise<Buffer>
 
 export function fetchChannel(route: Route): LoadChannel {
   return {
-    fetch: (path, init) => fetchBy(route, new URL(path, route.url), init),
+    fetch(path, init) {
+      if (typeof path !== 'string' && !(path instanceof URL))
+        throw new TypeError('fetch() needs a path as text or as a URL, and then its options.')
+      refuseUnknownOptions(init)
+      return fetchBy(route, new URL(path, route.url), init)
+    },
     isOutage: (error) =>
       error instanceof StatusError ? UNAVAILABLE.has(error.status) : LOST.has(Object(error).code),
     showsWithinMs: SHOWS_WITHIN_MS,
+  }
+}
+
+function refuseUnknownOptions(init: RequestInit | undefined): void {
+  for (const [name, value] of Object.entries(init ?? {})) {
+    if (value === undefined || FETCH_OPTIONS.has(name)) continue
+    if (name !== 'redirect') throw new TypeError(`A load's fetch() has no option ${name}.`)
+    if (value !== 'manual') throw new TypeError("A load's fetch() has only redirect: 'manual'.")
   }
 }
 
@@ -79,6 +97,8 @@ async function fetchBy(route: Route, url: URL, init: RequestInit | undefined): P
     throw new TypeError(`A load may call only ${route.url}, and not ${url.origin}.`)
   }
   const given = new Request(url, init)
+  if ((given.headers.get('host') ?? url.host) !== url.host)
+    throw new TypeError(`A load's fetch() can't change the header Host, which is ${url.host}.`)
   const answer = await sendRequest(route, {
     method: given.method,
     signal: init?.signal ?? undefined,
@@ -87,10 +107,10 @@ async function fetchBy(route: Route, url: URL, init: RequestInit | undefined): P
     body: given.body ? Buffer.from(await given.arrayBuffer()) : undefined,
   })
   const body = await readBody(answer)
-  const { statusCode: status = 0, headersDistinct } = answer
+  const { statusCode: status = 0, statusMessage: statusText = '', headersDistinct } = answer
   if (status >= 500 || UNAVAILABLE.has(status)) throw new StatusError(status)
   const headers = Object.entries(headersDistinct).flatMap(([name, values = []]) =>
     values.map((value): [string, string] => [name, value]),
   )
-  return new Response(body.length > 0 ? body : null, { status, headers })
+  return new Response(body.length > 0 ? body : null, { status, statusText, headers })
 }

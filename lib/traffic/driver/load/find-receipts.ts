@@ -21,7 +21,7 @@ export async function findReceipts(
   texts: readonly string[],
 ): Promise<Answers> {
   const receipts = texts.map(parseReceipt)
-  const given: unknown = await call.run((tools) => load.find(tools, [...receipts]))
+  const given: unknown = await call.read((tools) => load.find(tools, [...receipts]))
   // A failed request says nothing about a receipt, even if the team's code has caught its error.
   if (call.errors.length > 0) throw call.errors[0]
   if (!Array.isArray(given)) throw new TypeError('It must return a list.')

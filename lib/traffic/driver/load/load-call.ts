@@ -1,5 +1,7 @@
-import type { LoadChannel, LoadTools, Rows } from '../../../base/model/load.ts'
+import type { LoadChannel, LoadTools, QueryResult, Rows } from '../../../base/model/load.ts'
 import { type Random, seededRandom } from '../../../base/std/random.ts'
+import { checkStatement, consistencyOf, refuseSurplus } from './load-arguments.ts'
+import { withColumnTypes } from './typed-answers.ts'
 
 export interface CallOptions {
   readonly seed: string
@@ -17,12 +19,18 @@ const LACKING = {
     "A database's load has no fetch(). Give it to application.underLoad(), or set application.load.",
 } as const
 
+const OWN_CONNECTION =
+  "It called neither the query nor the fetch that it got. zonefall can't time, guard or judge a connection that your code opens by itself. Let your data layer send its statements through query(), as in examples/scenarios/mysql/kysely.load.ts."
+const ISOLATION_HINT = 'For an isolation level, send SET TRANSACTION with query().'
+
 /** One call of a team's `write` or `find`, with its tools. */
 export class LoadCall {
   /** The errors of its requests, also those that the team's code has caught. */
   readonly errors: unknown[] = []
   readonly #channel: LoadChannel
   readonly #options: CallOptions
+  /** Set in a call of `find`. */
+  #results: QueryResult[] | undefined
   #sent = 0
   #open = 0
   #isOver = false
@@ -37,21 +45,37 @@ export class LoadCall {
     try {
       const result = await body(this.#tools())
       if (this.#open > 0) throw new Error('It returned before its request had ended. Await it.')
-      if (this.#sent === 0)
-        throw new Error('It called neither the query nor the fetch that it got.')
+      if (this.#sent === 0) throw new Error(OWN_CONNECTION)
+      this.#channel.checkCommitted?.(this.#results !== undefined)
       return result
     } finally {
       this.#isOver = true
     }
   }
 
+  /** Like `run`, for `find`. If it returns a list, its values get the types of their columns. */
+  async read(body: (tools: LoadTools) => Promise<unknown>): Promise<unknown> {
+    const results: QueryResult[] = (this.#results = [])
+    const answers = await this.run(body)
+    return Array.isArray(answers) ? withColumnTypes(answers, results) : answers
+  }
+
   #tools(): LoadTools {
     const tools: LoadTools = {
-      query: <Row>(statement: string, parameters: readonly unknown[] = []) =>
+      query: <Row>(statement: string, parameters: readonly unknown[] = [], ...rest: unknown[]) =>
         // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- The load names its columns.
-        this.#request(() => this.#query(statement, parameters)) as Promise<Rows<Row>>,
-      transaction: (body) => this.#request(() => this.#tool('transaction')(() => body(tools))),
-      fetch: (path, init) => this.#request(() => this.#tool('fetch')(path, init)),
+        this.#request(() => this.#query(statement, parameters, rest)) as Promise<Rows<Row>>,
+      transaction: (body, ...surplus: unknown[]) =>
+        this.#request(() => {
+          if (typeof body !== 'function') throw new TypeError('transaction() needs a function.')
+          refuseSurplus('transaction(body)', surplus, ISOLATION_HINT)
+          return this.#tool('transaction')(() => body(tools))
+        }),
+      fetch: (path, init, ...surplus: unknown[]) =>
+        this.#request(() => {
+          refuseSurplus('fetch(path, init)', surplus)
+          return this.#tool('fetch')(path, init)
+        }),
       random: randomTools(this.#options.seed),
     }
     return tools
@@ -63,16 +87,26 @@ export class LoadCall {
     throw new TypeError(LACKING[name])
   }
 
-  async #query(statement: string, parameters: readonly unknown[]): Promise<Rows<object>> {
-    if (typeof statement !== 'string' || !Array.isArray(parameters)) {
-      throw new TypeError('query() needs a statement as text, and then a list of parameters.')
+  async #query(
+    statement: string,
+    parameters: readonly unknown[],
+    [options, ...surplus]: readonly unknown[],
+  ): Promise<Rows<object>> {
+    const query = this.#tool('query')
+    checkStatement(statement, parameters)
+    refuseSurplus('query(statement, parameters, options)', surplus)
+    const consistency = consistencyOf(options, this.#channel.consistencies ?? [])
+    const isRead = this.#results !== undefined
+    const result = await query(statement, parameters, { isRead, consistency })
+    if (isRead && result.hasEarlierRows) {
+      throw new TypeError(
+        'A statement gave several results with rows, and query() returns only the last one. Send one statement for each, or join them with UNION ALL.',
+      )
     }
-    if (parameters.includes(undefined)) {
-      throw new TypeError('A parameter of query() is undefined. For NULL, give null.')
-    }
-    const rows = await this.#tool('query')(statement, parameters)
-    this.#options.onRows?.(statement, rows)
-    return rows
+    // The team's code may take rows out of its list.
+    this.#results?.push({ ...result, rows: [...result.rows] })
+    this.#options.onRows?.(statement, result.rows)
+    return result.rows
   }
 
   #request<Result>(send: () => Promise<Result>): Promise<Result> {
@@ -110,7 +144,8 @@ function randomTools(seed: string): LoadTools['random'] {
       .toString(16)
       .padStart(digits, '0')
   return {
-    int(min, max) {
+    int(min, max, ...surplus: unknown[]) {
+      refuseSurplus('random.int(min, max)', surplus)
       if (!Number.isSafeInteger(min) || !Number.isSafeInteger(max) || max < min) {
         throw new RangeError('random.int() needs two whole numbers, the lower one first.')
       }
@@ -118,7 +153,13 @@ function randomTools(seed: string): LoadTools['random'] {
       const share = (random().int(2 ** 21) + random().next()) / 2 ** 21
       return min + Math.floor(share * (max - min + 1))
     },
-    pick: (items) => random().pick(items),
-    uuid: () => `${hex(8)}-${hex(4)}-1${hex(3)}-8${hex(3)}-${hex(6)}${hex(6)}`,
+    pick(items, ...surplus: unknown[]) {
+      refuseSurplus('random.pick(list)', surplus)
+      return random().pick(items)
+    },
+    uuid(...surplus: unknown[]) {
+      refuseSurplus('random.uuid()', surplus)
+      return `${hex(8)}-${hex(4)}-1${hex(3)}-8${hex(3)}-${hex(6)}${hex(6)}`
+    },
   }
 }

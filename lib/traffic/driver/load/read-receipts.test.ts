@@ -10,7 +10,7 @@ import { ColumnValue, isSameNumber } from './value-text.ts'
 function read(receipts: Receipt[], rows: object[], book = new ReceiptBook()) {
   for (const [at, one] of receipts.entries())
     book.add({ key: 's', value: `w${at}`, receipt: receiptText(one) })
-  const channel = { query: async () => rows, isOutage: () => false }
+  const channel = { query: async () => ({ rows, types: new Map() }), isOutage: () => false }
   return readReceipts(
     { write: async () => 0, find: ({ query }) => query('') },
     book,

@@ -1,5 +1,10 @@
+import { isTypedArray } from 'node:util/types'
 import type { Receipt } from '../../../base/model/load.ts'
-import { textOf } from './value-text.ts'
+import { parseTime } from './exact-date.ts'
+import { opaqueKindOf, textOf } from './value-text.ts'
+
+/** A team's own field with such a name gets one more `$` in the JSON. */
+const TAG = /^\$+(?:bigint|date|hex|number)$/
 
 /**
  * A receipt as JSON. A date, a bigint and bytes keep their types, because `find` binds them as parameters.
@@ -10,23 +15,46 @@ export function receiptText(receipt: unknown): string {
   if (receipt === null || receipt === undefined) {
     throw new TypeError(`It returned ${receipt} in place of a receipt.`)
   }
-  return JSON.stringify(receipt, function (this: Record<string, unknown>, name, json: unknown) {
-    const value = this[name]
-    if (value === undefined || value instanceof Promise || Number.isNaN(value)) {
-      throw new TypeError(`Its receipt has no value${name && ` for ${name}`}.`)
-    }
-    if (typeof value === 'bigint') return { $bigint: String(value) }
-    if (value instanceof Date) return { $date: json }
-    return value instanceof Uint8Array ? { $hex: textOf(value) } : json
-  })
+  return JSON.stringify(toJson(receipt, ''))
+}
+
+function toJson(value: unknown, name: string): unknown {
+  const forName = name && ` for ${name}`
+  if (value === undefined || value instanceof Promise || Number.isNaN(value))
+    throw new TypeError(`Its receipt has no value${forName}.`)
+  const kind = opaqueKindOf(value)
+  if (kind !== undefined) {
+    throw new TypeError(
+      `Its receipt has ${kind}${forName}, which JSON can't keep. Use lists and plain objects.`,
+    )
+  }
+  if (typeof value === 'bigint') return { $bigint: String(value) }
+  if (value === Infinity || value === -Infinity) return { $number: String(value) }
+  if (typeof value !== 'object' || value === null) return value
+  if (value instanceof Date) return { $date: textOf(value) }
+  if (value instanceof Uint8Array) return { $hex: textOf(value) }
+  // The package `long`, which client libraries use, has no `toJSON`.
+  if ('__isLong__' in value) return textOf(value)
+  if ('toJSON' in value && typeof value.toJSON === 'function') return toJson(value.toJSON(), name)
+  if (Array.isArray(value) || isTypedArray(value))
+    return Array.from<unknown, unknown>(value, (item, at) => toJson(item, String(at)))
+  return Object.fromEntries(
+    Object.entries(value).map(([key, one]) => [TAG.test(key) ? `$${key}` : key, toJson(one, key)]),
+  )
 }
 
 export function parseReceipt(text: string): Receipt {
-  if (!text.includes('{"$')) return JSON.parse(text)
+  if (!text.includes('"$')) return JSON.parse(text)
   return JSON.parse(text, (_name, value: unknown) => {
-    const { $bigint, $date, $hex }: Record<string, unknown> = Object(value)
+    const fields: Record<string, unknown> = Object(value)
+    const { $bigint, $date, $hex, $number } = fields
     if (typeof $bigint === 'string') return BigInt($bigint)
-    if (typeof $date === 'string') return new Date($date)
-    return typeof $hex === 'string' ? Buffer.from($hex, 'hex') : value
+    if (typeof $date === 'string') return parseTime($date) ?? new Date($date)
+    if (typeof $hex === 'string') return Buffer.from($hex, 'hex')
+    if (typeof $number === 'string') return Number($number)
+    if (typeof value !== 'object' || !Object.keys(fields).some((key) => TAG.test(key))) return value
+    return Object.fromEntries(
+      Object.entries(fields).map(([key, one]) => [TAG.test(key) ? key.slice(1) : key, one]),
+    )
   })
 }

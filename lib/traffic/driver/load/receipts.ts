@@ -9,7 +9,6 @@ interface Shape {
 
 /**
  * Finds the receipt that an answer of `find` stands for. An answer may have more fields than its receipt.
- * Values are compared as text, because libraries return some numbers so.
  */
 export class ReceiptIndex {
   /** A receipt with more fields says more, so its shape comes first. */
@@ -31,20 +30,23 @@ export class ReceiptIndex {
   positionOf(answer: unknown): number {
     for (const { names, positions } of this.#shapes) {
       const at = positions.get(keyOf(answer, names))
-      if (at !== undefined) return at
+      // NULL has the same text as 'null'.
+      if (at !== undefined && this.#matches(at, valuesOf(answer, names))) return at
     }
     // A column may spell a value in another way, as 9.50 for 9.5.
     for (const { names } of this.#shapes) {
       const stored = valuesOf(answer, names)
       const at = this.#receipts.findIndex(
-        (one) =>
-          one.names === names &&
-          one.values.length === stored.length &&
-          one.values.every((given, i) => isSameValue(given, stored[i])),
+        (one, i) => one.names === names && this.#matches(i, stored),
       )
       if (at !== -1) return at
     }
     return -1
+  }
+
+  #matches(at: number, stored: readonly unknown[]): boolean {
+    const { values = [] } = this.#receipts[at] ?? {}
+    return values.length === stored.length && values.every((one, i) => isSameValue(one, stored[i]))
   }
 }
 

@@ -2,7 +2,6 @@ import { randomUUID } from 'node:crypto'
 import { setTimeout as delay } from 'node:timers/promises'
 import { type Connection, UnsupportedError } from '../../../base/model/driver.ts'
 import type { Load } from '../../../base/model/load.ts'
-import { messageOf } from '../../../base/std/message-of.ts'
 import { differencesText } from '../../../base/wording/other-row-text.ts'
 import { before } from '../client/connecting.ts'
 import { type Answers, findReceipts, RECEIPTS_AT_ONCE } from './find-receipts.ts'
@@ -119,8 +118,6 @@ class LoadTrial {
     body: (call: LoadCall) => Promise<Result>,
   ): Promise<Result> {
     let result: Result | undefined
-    let caught: unknown
-    let refusedCommit: unknown
     const use: Parameters<Lend>[0] = async (channel) => {
       const call = new LoadCall(channel, {
         seed: randomUUID(),
@@ -130,22 +127,14 @@ class LoadTrial {
       result = await body(call).catch((error: unknown) => {
         throw call.errors.find(channel.isOutage) ?? refusal(what, error)
       })
-      caught = call.errors.find((error) => !channel.isOutage(error))
       if (what === 'write') this.#shownAtMs = performance.now() + (channel.showsWithinMs ?? 0)
       return { outcome: 'ok' }
     }
     const { error } = await before(
       this.#limitMs,
       () => undefined,
-      () => this.#ways[what](use, what === 'find' || undefined, (cause) => (refusedCommit = cause)),
+      () => this.#ways[what](use, what === 'find' || undefined),
     )
-    if (refusedCommit !== undefined) {
-      if (caught === undefined) throw refusal(what, refusedCommit)
-      throw new UnsupportedError(
-        `Your ${what} caught an error, and then could not commit: ${messageOf(caught)}. Put a statement that may fail into transaction().`,
-        { cause: caught },
-      )
-    }
     if (error !== undefined || result === undefined) throw new Error(error)
     return result
   }

@@ -86,6 +86,8 @@ export function textOf(value: unknown): string {
   if (value instanceof ColumnValue) return textOf(value.value)
   if (value instanceof Date) return ExactDate.textOf(value)
   if (value instanceof Uint8Array) return Buffer.from(value).toString('hex')
+  // oxlint-disable-next-line typescript/no-base-to-string -- It has its own.
+  if ('__isLong__' in value) return String(value)
   if (!hasFields(value)) return String(JSON.parse(JSON.stringify(value)))
   const names = Object.keys(value).toSorted()
   return JSON.stringify(names.map((name) => [name, textOf(value[name])]))
@@ -93,5 +95,15 @@ export function textOf(value: unknown): string {
 
 export function hasFields(value: unknown): value is Record<string, unknown> {
   if (typeof value !== 'object' || value === null) return false
-  return !(value instanceof Uint8Array || 'toJSON' in value)
+  return !(value instanceof Uint8Array || 'toJSON' in value || '__isLong__' in value)
+}
+
+/** Names a value whose content JSON would drop, as in "a Map"; undefined for any other value. */
+export function opaqueKindOf(value: unknown): string | undefined {
+  if (typeof value === 'function' || typeof value === 'symbol') return `a ${typeof value}`
+  if (value instanceof Date) return Number.isNaN(value.getTime()) ? 'an invalid Date' : undefined
+  if (!hasFields(value) || Array.isArray(value) || ArrayBuffer.isView(value)) return undefined
+  const kind = Object.prototype.toString.call(value).slice('[object '.length, -1)
+  if (kind === 'Object' || Object.keys(value).length > 0) return undefined
+  return `${/^[AE]/.test(kind) ? 'an' : 'a'} ${kind}`
 }

@@ -13,7 +13,7 @@ const INSERT = { index: 0, kind: 'insert', key: 's', value: 'x', dueNs: 0 } as c
 const READ = { index: 1, kind: 'read-set', key: 's', dueNs: 0 } as const
 
 const write: Load['write'] = async ({ fetch, random }) =>
-  (await fetch('/', { method: 'POST', body: random.uuid(), headers: { Host: 'other' } })).json()
+  (await fetch('/', { method: 'POST', body: random.uuid() })).json()
 const find: Load['find'] = ({ fetch }, ids) =>
   Promise.all(ids.map(async (id) => ((await fetch(`/${Number(id)}`)).ok ? id : undefined)))
 
