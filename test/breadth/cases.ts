@@ -83,9 +83,12 @@ const EXAMPLES: readonly Case[] = [
   },
   {
     name: 'own-loads',
-    minutes: 5,
-    lines: [run('mysql/orders cassandra/orders')],
-    shows: ['driver:mysql', ...examples('scenarios', 'mysql/orders', 'cassandra/orders')],
+    minutes: 7,
+    lines: [run('mysql/orders mysql/kysely cassandra/orders')],
+    shows: [
+      'driver:mysql',
+      ...examples('scenarios', 'mysql/orders', 'mysql/kysely', 'cassandra/orders'),
+    ],
   },
   {
     name: 'etcd-scenarios',

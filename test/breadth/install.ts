@@ -32,6 +32,7 @@ async function installation(): Promise<string> {
 async function install(): Promise<string> {
   const folder = await mkdtemp(join(tmpdir(), 'zonefall-installed-'))
   await packInto(folder)
+  await cp(join(INSTALL_ROOT, 'examples/package.json'), join(folder, 'package.json'))
   await $({ cwd: folder, quiet: true })`npm install -D ./zonefall-*.tgz --prefer-offline --no-audit`
   return folder
 }

@@ -4,15 +4,19 @@ import { mkdtempDisposable, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
+import type { Driver } from '../../lib/base/model/driver.ts'
+import type { OperationAnswer } from '../../lib/base/model/operation.ts'
 import { cassandraAccess } from '../../lib/databases/cassandra/driver/access.ts'
 import { startNode } from '../../lib/databases/cassandra/driver/testing/real-node.ts'
 import { cassandraFacts } from '../../lib/databases/cassandra/facts.ts'
 import { mysqlFacts } from '../../lib/databases/mysql/facts.ts'
 import { postgresqlFacts } from '../../lib/databases/postgresql/facts.ts'
 import { HTTP_DRIVER } from '../../lib/traffic/agent/bundle.ts'
+import type { OperationAccess } from '../../lib/traffic/driver/client/access.ts'
 import { loadDriver } from '../../lib/traffic/driver/load-driver.ts'
 import { freeAddress } from '../../lib/traffic/driver/testing/lab-image.ts'
-import { accessTo, startMysql, startPostgresql } from './servers.ts'
+import { LoadClient } from './load-client.ts'
+import { accessTo, asProxy, startMysql, startPostgresql } from './servers.ts'
 import { through } from './through.ts'
 import { tryOut } from './try-out.ts'
 
@@ -46,6 +50,26 @@ test('MySQL: orders outlast a crash, and reused ids hide no loss', async () => {
   await server.sql('TRUNCATE shop.orders; ALTER TABLE shop.orders ENGINE = MEMORY')
   const lossy = await through(bundled, server.access, () => server.crash())
   expectExactLoss(lossy, (await server.sql('SELECT ref FROM shop.orders')).join())
+})
+
+test('Kysely: invoices outlast a crash, each with its payment, and a loss is counted', async () => {
+  await using server = await startMysql()
+  await server.sql(`CREATE DATABASE billing; USE billing;
+    CREATE TABLE accounts (id INT PRIMARY KEY, balance DECIMAL(12, 2));
+    INSERT INTO accounts VALUES ${Array.from({ length: 100 }, (_, at) => `(${at + 1}, 0)`).join()};
+    CREATE TABLE invoices (id SERIAL, ref CHAR(36), account INT, total DECIMAL(10, 2), issued DATETIME(3))`)
+  const bundled = { ...mysqlFacts, load: example('scenarios/mysql/kysely.load.ts') }
+  const sound = await through(bundled, asProxy(server.access), () => server.crash())
+  expect(sound.summary).toMatch(/^All \d+ acknowledged/)
+  expect(
+    await server.sql(
+      'SELECT SUM(total) + (SELECT SUM(balance) FROM billing.accounts) FROM billing.invoices',
+    ),
+  ).toEqual(['0.00'])
+
+  await server.sql('TRUNCATE billing.invoices; ALTER TABLE billing.invoices ENGINE = MEMORY')
+  const lossy = await through(bundled, server.access, () => server.crash())
+  expectExactLoss(lossy, (await server.sql('SELECT ref FROM billing.invoices')).join())
 })
 
 test('PostgreSQL: the shop loses orders, bare ids are given twice, and an error has its line', async () => {
@@ -93,6 +117,32 @@ test('PostgreSQL: the shop loses orders, bare ids are given twice, and an error 
   expect(lost).toBe(receipts.length - rows.length)
 })
 
+/** The only node can serve ONE and ALL, but not TWO. */
+async function checkLevels(driver: Driver, access: OperationAccess): Promise<void> {
+  await using client = new LoadClient(driver, access)
+  const visitAt = (consistency: string): Promise<OperationAnswer> =>
+    client.write(async ({ query, random }) => {
+      const id = random.uuid()
+      await query('INSERT INTO shop.visits (customer, id) VALUES (-1, ?)', [id], { consistency })
+      return id
+    })
+  const findAt = (consistency: string): Promise<OperationAnswer> =>
+    client.find(({ query }) =>
+      query('SELECT id FROM shop.visits WHERE customer = -1', [], { consistency }),
+    )
+  expect(await visitAt('TWO')).toMatchObject({ outcome: 'info', error: 'unavailableException' })
+  expect((await visitAt('all')).error).toContain('is none of ONE, TWO')
+  expect(await visitAt('ONE')).toMatchObject({ outcome: 'ok' })
+  // More than a page of rows comes before the visit.
+  const rows = Array.from({ length: 5001 }, (_, at) => `-1,-${at}`)
+  await client.send(async ({ query }) => {
+    for (const row of rows)
+      await query('INSERT INTO shop.visits (customer, id) VALUES (?, ?)', row.split(','))
+  })
+  expect(await findAt('ALL')).toMatchObject({ found: { length: 1 }, missed: [] })
+  expect((await findAt('ONE')).error).toContain('can miss a write that is there')
+}
+
 test('Cassandra: a node without its commit log loses orders, and a wrong type is refused', async () => {
   const { image, address, crash } = await startNode('5.0')
   const cql = (text: string): Promise<string> =>
@@ -115,6 +165,7 @@ test('Cassandra: a node without its commit log loses orders, and a wrong type is
       find: async () => [],
     }),
   ).toMatch(/^refused.*order_s/)
+  await checkLevels(driver, access)
 
   const bundled = { ...cassandraFacts, load: example('scenarios/cassandra/orders.load.ts') }
   const lossy = await through(bundled, access, async () => {
