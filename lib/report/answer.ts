@@ -11,7 +11,8 @@ import {
 import type { FaultNumbers } from '../base/model/fault-numbers.ts'
 import { setupOfId } from '../base/model/run-time.ts'
 import { listOf } from '../base/std/list-of.ts'
-import { adviceFor, openResults } from './explain.ts'
+import { loadSentences } from './carried-load.ts'
+import { adviceFor, openResults, overloadAdvice } from './explain.ts'
 import { type ReceiptsView, receiptsView } from './missed-receipts.ts'
 import { isUnfinished } from './missing-result.ts'
 import { type Opening, openingsOf, worstFault } from './opening.ts'
@@ -93,6 +94,7 @@ export function answerViews(summary: RunSummary): AnswerView[] {
     const advice = explained
       .filter(({ zoneTest }) => !answer.causes && !zoneTest?.trial.causes.length)
       .flatMap((result) => adviceFor(result, summary))
+    advice.unshift(...explained.flatMap((result) => overloadAdvice(result, summary) ?? []))
     const failed = results.filter(({ outcome }) => outcome === 'fail')
     const drawn = [failed, explained].find((some) => some.length > 0) ?? results
     return {
@@ -108,7 +110,7 @@ export function answerViews(summary: RunSummary): AnswerView[] {
       advice: [...new Set(advice)],
       repeat: explained.find(({ repeat }) => repeat)?.repeat,
       fault: worstFault(drawn.flatMap(({ numbers = [] }) => numbers)),
-      ...sectionsOf(answer),
+      ...sectionsOf(answer, results),
     }
   })
 }
@@ -202,6 +204,7 @@ function rowOf(
 
 function sectionsOf(
   answer: ZoneLossAnswer,
+  results: readonly ScenarioResult[],
 ): Pick<AnswerView, 'causes' | 'findings' | 'background'> {
   const { risks = [], conditions = [], notTried = [] } = answer
   const rows = lostFirst(answer.rows ?? [])
@@ -217,6 +220,7 @@ function sectionsOf(
     causes: [...causes.values()].map((cause) => withFix(cause.reason, cause)),
     findings: filled([
       { title: 'Also seen', items: plain(seen.filter((text) => !answer.text.includes(text))) },
+      { title: 'Load', items: plain(results.flatMap(loadInTrial)) },
       { title: 'Risks', items: risks.map((risk) => riskItem(risk)) },
     ]),
     background: filled([
@@ -225,6 +229,12 @@ function sectionsOf(
       { title: 'Not tried', items: plain(notTried) },
     ]),
   }
+}
+
+function loadInTrial({ zoneTest, numbers = [] }: ScenarioResult): string[] {
+  if (!zoneTest) return []
+  const moved = numbers.flatMap(({ load }) => (load?.forZones.length ? loadSentences(load) : []))
+  return moved.map((text) => `${trialName(zoneTest.trial)}: ${text}`)
 }
 
 function seenIn(trial: ZoneTrial): string[] {

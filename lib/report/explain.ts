@@ -8,6 +8,7 @@ import {
 } from '../base/model/scenario.ts'
 import type { RunSummary } from '../base/model/summary.ts'
 import { canLoadCause } from '../verdict/trial/load-doubts.ts'
+import { overloadSentences } from './carried-load.ts'
 import { downtimeNote, hadDowntime, shareText } from './fault-numbers.ts'
 
 /** The outcome whose colour and mark the whole run gets. */
@@ -65,12 +66,26 @@ export function measuresOf({
   return all.toSorted((a, b) => Number(a.holds ?? true) - Number(b.holds ?? true))
 }
 
-/** Advice about a result: the hint of its error, then whether the machine was overloaded. */
+/** Advice about a result: whether the servers were overloaded, the hint of its error, and whether the machine was. */
 export function adviceFor(
-  result: Pick<ScenarioResult, 'outcome' | 'mayBeLoad' | 'hint' | 'isStopped' | 'zoneTest'>,
+  result: Pick<
+    ScenarioResult,
+    'outcome' | 'mayBeLoad' | 'hint' | 'isStopped' | 'zoneTest' | 'numbers'
+  >,
   summary: Pick<RunSummary, 'machine' | 'target'>,
 ): string[] {
-  return [result.hint, likelyCause(result, summary)].filter((line) => line !== undefined)
+  const lines = [overloadAdvice(result, summary), result.hint, likelyCause(result, summary)]
+  return lines.filter((line) => line !== undefined)
+}
+
+export function overloadAdvice(
+  { outcome, numbers = [] }: Pick<ScenarioResult, 'outcome' | 'numbers'>,
+  { target }: Pick<RunSummary, 'target'>,
+): string | undefined {
+  const [overload] = numbers.flatMap(({ load }) => overloadSentences(load))
+  if (outcome !== 'fail' || overload === undefined) return undefined
+  const caveat = " The lab's zones share this machine's cores, so a cluster may have more room."
+  return `${overload} Each must be able to take its part of a lost zone's work.${target.kind === 'lab' ? caveat : ''}`
 }
 
 /** With a higher load per core, the times that a run measures are unreliable. */

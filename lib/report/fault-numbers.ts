@@ -8,6 +8,7 @@ import {
   type ZoneService,
 } from '../base/model/fault-numbers.ts'
 import type { TimelineEvent } from '../base/model/timeline.ts'
+import { carriedLoad, loadSentences } from './carried-load.ts'
 import { faultPicture, zoneOf } from './fault-picture.ts'
 import { faultStories, type FaultStory, type Moment, type StoryOf } from './fault-story.ts'
 import { injectedFaults, lengthSentences } from './injected-faults.ts'
@@ -76,6 +77,7 @@ export function faultNumbers(
         zoneOf(subject, of).zone ??
         picture.lanes.find((lane) => lane.subject === subject && lane.zone)?.zone,
     )
+    const load = carriedLoad(clients.zones, window, injected)
     const map = zoneMap(events, of, story)
     const recovery = recoveryTime(events, of, story)
     return {
@@ -83,6 +85,7 @@ export function faultNumbers(
       ...(lostZones.length > 0 && { lostZones }),
       phases: phasesOf([...moments, ...serviceMoments(zones, fromMs)], fromMs),
       zones,
+      ...(load && { load }),
       ...(clients.application && {
         application: clients.application.map((zone) => zoneService(zone, window)),
       }),
@@ -205,6 +208,7 @@ export function numbersLine(numbers: FaultNumbers): string {
   return [
     ...lossSentences(rpo),
     ...zonesSentences('Clients', zones),
+    ...loadSentences(numbers.load),
     ...zonesSentences("The application's clients", application),
     ...lengthSentences(injected),
     courseText(phases),

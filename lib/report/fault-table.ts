@@ -2,6 +2,7 @@ import type { FaultNumbers, ZoneService } from '../base/model/fault-numbers.ts'
 import { listOf } from '../base/std/list-of.ts'
 import { cutLine } from '../base/std/text.ts'
 import { DOWNTIME_COLUMNS } from '../base/wording/outage-text.ts'
+import { loadSentences } from './carried-load.ts'
 import {
   courseText,
   downtimeCells,
@@ -24,7 +25,7 @@ export interface FaultTable {
 
 /** @param at the fault's place among all of its scenario */
 export function faultTable(
-  { phases, zones, application = [], rpo, injected = [], recovery }: FaultNumbers,
+  { phases, zones, application = [], rpo, injected = [], recovery, load }: FaultNumbers,
   at: number,
   all: readonly FaultNumbers[],
 ): FaultTable {
@@ -43,6 +44,7 @@ export function faultTable(
     notes: [
       ...unmeasuredSentences({ zones, application }),
       ...lossSentences(rpo),
+      ...loadSentences(load),
       ...shutdownSentences(injected),
       ...lengthSentences(injected),
       courseText(phases),

@@ -136,6 +136,7 @@ const operationSchema = z.object({
   latest: z.literal(true).exactOptional(),
   pinned: z.literal(true).exactOptional(),
   stale: z.literal(true).exactOptional(),
+  forZone: z.string().exactOptional(),
   dueNs: z.number(),
   doneNs: z.number(),
   outcome: z.enum(['ok', 'fail', 'info']),

@@ -11,7 +11,7 @@ import type { Hold } from '../base/model/fault-events.ts'
 
 /** An operation of a client; times are milliseconds of the run's clock. */
 export interface ServedOperation extends Partial<
-  Pick<OperationRecord, 'kind' | 'key' | 'error' | 'latest' | 'pinned' | 'stale'>
+  Pick<OperationRecord, 'kind' | 'key' | 'error' | 'latest' | 'pinned' | 'stale' | 'forZone'>
 > {
   readonly dueMs: number
   /** When its outcome was known. */

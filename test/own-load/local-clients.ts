@@ -14,8 +14,9 @@ import { RemoteAgent } from '../../lib/traffic/agent/remote/remote-agent.ts'
 import { AgentUnreachable, type Transport } from '../../lib/traffic/agent/remote/transport.ts'
 import type { OperationAccess } from '../../lib/traffic/driver/client/access.ts'
 import { freeAddress } from '../../lib/traffic/driver/testing/lab-image.ts'
-import { finalSetReads, setSchedules } from '../../lib/traffic/workloads/set.ts'
-import { finalSweepReads, sweepSchedules } from '../../lib/traffic/workloads/sweep.ts'
+import { ordersOf, slotCount } from '../../lib/traffic/workloads/agenda.ts'
+import { finalReads } from '../../lib/traffic/workloads/last-reads.ts'
+import type { LoadPlan } from '../../lib/traffic/workloads/load-plan.ts'
 import {
   withLinesOfErrors,
   withReusedReceiptsMissed,
@@ -28,6 +29,7 @@ export interface LocalLoad {
   readonly zones: readonly string[]
   /** As the clients' option. */
   readonly sets?: number
+  readonly ratePerSecond?: number
 }
 
 /** The real agents of a fleet, from their bundle, as processes on loopback. */
@@ -47,7 +49,7 @@ export class LocalClients implements AsyncDisposable {
 
   /** Starts the agents, tries the team's load, and lets them begin. */
   async start(bundled: BundledDatabase): Promise<void> {
-    const { zones, sets } = this.#load
+    const { zones } = this.#load
     this.#bundled = bundled
     this.#dir = await mkdtemp(join(tmpdir(), 'zonefall-agents-'))
     await writeFile(join(this.#dir, 'agent.mjs'), gunzipSync(await bundleAgent(bundled)))
@@ -60,14 +62,10 @@ export class LocalClients implements AsyncDisposable {
     }
     const events = { emit: () => undefined }
     this.#fleet = Reflect.construct(AgentFleet, [{ events, runNowNs: nowNs }, members, receipts])
-    const pace = this.#pace
-    await this.#fleet.load(
-      sets ? sweepSchedules({ ...pace, sets }) : setSchedules(pace),
-      this.#access,
-    )
+    await this.#fleet.load(ordersOf(this.#plan), this.#access)
     if (bundled.load) await tryOwnLoad(this.#fleet.agents, bundled)
     await this.#fleet.passReceipts()
-    await this.#fleet.start()
+    await this.#fleet.start(undefined, (_zone, silentMs) => silentMs > 2500)
   }
 
   /** Kills a zone's agent, if there is one, and starts it on the same files. */
@@ -97,12 +95,12 @@ export class LocalClients implements AsyncDisposable {
 
   /** Ends the load, reads everything, and returns the history. */
   async stop(): Promise<OperationRecord[]> {
-    const [fleet, { sets }] = [this.#fleet, this.#load]
+    const [fleet, plan] = [this.#fleet, this.#plan]
     await fleet.stop()
     await fleet.passReceipts()
     const untilMs = (nowNs() - fleet.startRunNs) / 1e6
-    const last = { ...this.#pace, untilMs, startMs: untilMs + 1000, firstIndex: 100_000 }
-    await fleet.load(sets ? finalSweepReads({ ...last, sets }) : finalSetReads(last), this.#access)
+    const pace = { startMs: untilMs + 1000, firstIndex: slotCount(plan) }
+    await fleet.load(finalReads(plan, untilMs, pace), this.#access)
     await fleet.start()
     await fleet.allDone()
     await fleet.stop()
@@ -116,10 +114,11 @@ export class LocalClients implements AsyncDisposable {
     await rm(this.#dir, { recursive: true })
   }
 
-  get #pace(): Parameters<typeof setSchedules>[0] {
-    const { name, zones } = this.#load
+  get #plan(): LoadPlan {
+    const { name, zones, sets, ratePerSecond = 20 } = this.#load
     const clients = zones.map((zone) => ({ zone, process: `${name}-${zone}` }))
-    return { name, seed: name, clients, durationMs: 600_000, ratePerSecond: 20 }
+    const workload = sets ? { workload: 'sweep' as const, sets } : { workload: 'set' as const }
+    return { ...workload, name, seed: name, clients, durationMs: 1_800_000, ratePerSecond }
   }
 
   async #kill(zone: string): Promise<void> {

@@ -8,7 +8,8 @@ import { zonePartition } from '../../lib/faults/zone-partition.ts'
 import { Cluster } from '../../lib/cluster/kube/client/cluster.ts'
 import type { OperationRecord, Schedule } from '../../lib/base/model/operation.ts'
 import { poll, until } from '../../lib/base/std/poll.ts'
-import { availabilitySchedules } from '../../lib/traffic/workloads/availability.ts'
+import { ordersOf } from '../../lib/traffic/workloads/agenda.ts'
+import { listed, planOf } from '../../lib/traffic/workloads/testing/listed.ts'
 import { type BenchRun, FaultBench } from '../benches/fault-bench.ts'
 import { undoAll } from '../../lib/runner/undo/undo.ts'
 
@@ -49,9 +50,9 @@ async function install(
   }
   const fleet = await AgentFleet.install(options)
   const clients = fleet.agents.map(({ zone }) => ({ process: zone, zone }))
-  const load = { seed: 'agents', clients, durationMs: 600_000, ratePerSecond: 20 }
-  const schedules = availabilitySchedules(load)
-  await fleet.load(schedules, DATABASE)
+  const plan = planOf({ workload: 'availability', clients, durationMs: 600_000, ratePerSecond: 20 })
+  const schedules = listed(plan)
+  await fleet.load(ordersOf(plan), DATABASE)
   await fleet.start()
   return { fleet, schedules, told }
 }

@@ -1,14 +1,13 @@
 import { expect, test } from 'vitest'
 import type { OperationRecord, Schedule } from '../../lib/base/model/operation.ts'
-import { setSchedules } from '../../lib/traffic/workloads/set.ts'
-import { sweepSchedules } from '../../lib/traffic/workloads/sweep.ts'
+import { listed } from '../../lib/traffic/workloads/testing/listed.ts'
 import { checkDurability } from '../../lib/verdict/checkers/durability.ts'
 import { checkStaleness } from '../../lib/verdict/checkers/staleness.ts'
 
 /** The load must be light and even, and still find what a database does wrong. */
 
 const clients = ['a', 'b', 'c'].map((zone) => ({ process: zone, zone }))
-const LOAD = { seed: '1', clients, durationMs: 60_000, ratePerSecond: 20 }
+const LOAD = { workload: 'set', seed: '1', clients, durationMs: 60_000, ratePerSecond: 20 } as const
 const SEEDS = ['1', '2', '3', '4', '5', '6', '7', '8']
 
 /** How often a read returns an id. Both times are in seconds. */
@@ -44,7 +43,7 @@ const readsOf = ({ operations }: Schedule) =>
   operations.filter(({ kind, dueNs }) => kind === 'read-set' && dueNs < 60e9)
 
 test.for([0.5, 20, 100])('at %d operations a second, no read returns many ids', (ratePerSecond) => {
-  const history = historyOf(setSchedules({ ...LOAD, ratePerSecond }))
+  const history = historyOf(listed({ ...LOAD, ratePerSecond }))
   expect(Math.max(...history.map(({ found = [] }) => found.length))).toBeLessThanOrEqual(72)
   expect(checkDurability(history, { clockUncertaintyNs: 1e6 }).verdict).toBe('true')
 })
@@ -68,35 +67,35 @@ test.for<[string, 'lost' | 'stale' | 'duplicated', Copies]>([
   ],
 ])('if %s, each seed finds ids that are %s', ([, kind, copies]) => {
   for (const seed of SEEDS) {
-    const history = historyOf(setSchedules({ ...LOAD, seed }), copies)
+    const history = historyOf(listed({ ...LOAD, seed }), copies)
     const { evidence } = checkDurability(history, { clockUncertaintyNs: 1e6 })
     expect(evidence.counts[kind]).toBeGreaterThan(0)
   }
 })
 
 test.for([2, 3, 6, 9])("a zone's reads reach all of %i servers that take turns", (servers) => {
-  for (const schedule of sweepSchedules({ ...LOAD, sets: 96 })) {
+  for (const schedule of listed({ ...LOAD, workload: 'sweep', sets: 96 })) {
     const reads = readsOf(schedule)
     for (let server = 0; server < servers; server += 1) {
-      const { length } = reads.filter(({ index }) => index % servers === server)
+      const { length } = reads.filter(({ index }) => Math.floor(index / 3) % servers === server)
       expect(length).toBeGreaterThan(reads.length / servers / 2)
     }
   }
 })
 
 test('by default, each zone reads once in each second', () => {
-  for (const schedule of setSchedules(LOAD)) {
+  for (const schedule of listed(LOAD)) {
     const seconds = readsOf(schedule).map(({ dueNs }) => Math.floor(dueNs / 1e9))
     expect(seconds).toEqual(Array.from({ length: 60 }, (_, at) => at))
   }
 })
 
 test.for([0, 0.4, 0.75, 1])('the share %d of reads is kept', (readShare) => {
-  expect(readsOf(setSchedules({ ...LOAD, readShare })[0]!)).toHaveLength(1200 * readShare)
+  expect(readsOf(listed({ ...LOAD, readShare })[0]!)).toHaveLength(1200 * readShare)
 })
 
 test.for([100, 600, 3000])('the stalest read shows that replicas lag by about %i ms', (lagMs) => {
-  const schedules = setSchedules({ ...LOAD, readShare: 0.1, latestShare: 0.5 })
+  const schedules = listed({ ...LOAD, readShare: 0.1, latestShare: 0.5 })
   const history = historyOf(schedules, (written, read) => Number(written < read - lagMs / 1000))
   const { servers } = checkStaleness(history, { clockUncertaintyNs: 0 }).evidence
   expect(Math.max(...servers.map(({ atMostMs }) => atMostMs.max))).toBeCloseTo(lagMs, -2)

@@ -12,7 +12,8 @@ import { orAbsent } from '../../lib/cluster/kube/client/cluster.ts'
 import { parseManifests } from '../../lib/cluster/manifests/manifests.ts'
 import { isPodReady } from '../../lib/cluster/kube/pod-state.ts'
 import { poll, until } from '../../lib/base/std/poll.ts'
-import { availabilitySchedules } from '../../lib/traffic/workloads/availability.ts'
+import { ordersOf } from '../../lib/traffic/workloads/agenda.ts'
+import { planOf } from '../../lib/traffic/workloads/testing/listed.ts'
 import { withLabClass } from '../../lib/cluster/manifests/transform/lab-class.ts'
 import { placeManifests } from '../../lib/cluster/manifests/transform/place-manifests.ts'
 import { type BenchRun, FaultBench } from '../benches/fault-bench.ts'
@@ -35,7 +36,7 @@ async function agentIn({ run, context }: BenchRun, index: number) {
   const fleet = await AgentFleet.install({ ...context, database: cassandraFacts, zones, runNowNs })
   const clients = zones.map(({ name }) => ({ process: name, zone: name }))
   await fleet.load(
-    availabilitySchedules({ seed: 'unkind', clients, durationMs: 600_000, ratePerSecond: 5 }),
+    ordersOf(planOf({ workload: 'availability', clients, durationMs: 600_000, ratePerSecond: 5 })),
     cassandraAccess('127.0.0.1', 9042, { datacenter: 'none', consistency: 'QUORUM' }),
   )
   await fleet.start()

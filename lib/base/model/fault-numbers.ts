@@ -140,6 +140,31 @@ function zoneDowntime(zone: ZoneService, kind: 'writes' | 'reads'): Downtime | u
   return badMs === 0 && errorRate === 0 && !recovered ? undefined : { badMs, recovered }
 }
 
+/**
+ * The load of the clients that a fault has spared, until its pods were back. If they took over another zone's
+ * share, only that time counts.
+ */
+const carriedLoadSchema = z.object({
+  zones: z.array(z.string()).readonly(),
+  /** The zones whose share they took over. */
+  forZones: z.array(z.string()).readonly(),
+  offeredPerSecond: z.number(),
+  servedPerSecond: z.number(),
+  /** Of the served operations, from the moment when they were due; absent if there were none. */
+  p99Ms: z.number().exactOptional(),
+  p99BeforeMs: z.number().exactOptional(),
+  /** Set if the last 15 s before the heal look like too much work for the servers that were left. */
+  overload: z
+    .object({
+      /** The operations that were served within a second. */
+      promptPerSecond: z.number(),
+      medianMs: z.number(),
+      medianBeforeMs: z.number(),
+    })
+    .exactOptional(),
+})
+export type CarriedLoad = z.infer<typeof carriedLoadSchema>
+
 /** Acknowledged operations that were lost, counted over all clients of the scenario. */
 const recoveryPointSchema = z.object({
   acknowledged: z.number(),
@@ -256,6 +281,8 @@ export const faultNumbersSchema = z.object({
   lostZones: z.array(z.string()).readonly().exactOptional(),
   /** Empty if there were no clients. */
   zones: z.array(zoneServiceSchema).readonly(),
+  /** Absent without clients, and before 0.8.0. */
+  load: carriedLoadSchema.exactOptional(),
   /** Set if `underLoad` has held it. */
   wasHeld: z.literal(true).exactOptional(),
   /** Set if clients ran, but the scenario was cut short before it had their histories. */

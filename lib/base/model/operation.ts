@@ -28,8 +28,8 @@ const transferSchema = z.object({
  * A client's operation on a database, as it was planned. Times are whole nanoseconds since the
  * workload's start; a double holds them exactly for a hundred days.
  */
-const plannedOperationSchema = z.object({
-  /** Position in the schedule of its client, from 0. */
+export const plannedOperationSchema = z.object({
+  /** It rises with `dueNs`, and is unique among the operations of its client. */
   index: z.int(),
   kind: operationKind,
   /** The register that is read or written, the set, or the bank. */
@@ -51,23 +51,25 @@ const plannedOperationSchema = z.object({
    * acknowledged write. Other reads may show an older state.
    */
   latest: z.literal(true).exactOptional(),
+  /** Set if its client has taken it over from this zone, which a fault has taken away. */
+  forZone: z.string().exactOptional(),
   /** When to send it. Latency counts from this time (no coordinated omission). */
   dueNs: z.number(),
 })
 export type PlannedOperation = z.infer<typeof plannedOperationSchema>
 
-/** The process that runs a schedule, and its zone. */
-const clientSchema = z.object({
+export const clientSchema = z.object({
   /** The process that runs a schedule, and its zone. */
   process: z.string(),
   zone: z.string(),
 })
 export type Client = z.infer<typeof clientSchema>
 
-/** The operations that one client has to run, by rising `index` and `dueNs`. */
+/** A list of operations for one client, such as its last reads. Their indexes have no gap. */
 export interface Schedule extends Client {
-  readonly workload: string
   readonly operations: readonly PlannedOperation[]
+  /** Set if each operation also waits for the end of the one before. It is due only then. */
+  readonly isOneByOne?: boolean | undefined
 }
 
 /**

@@ -1,12 +1,21 @@
 import { z } from 'zod'
 import { PreflightError } from './errors.ts'
 import { replaceInStatement, wordsOf } from './in-statement.ts'
-import type { Schedule } from './operation.ts'
 
 /** So many loads have their own ids and keys of the type `int`. */
 export const ID_RANGES = 512
 /** The trial of the statements writes so many ids under one key. */
 export const PROBE_IDS = 75
+
+/** The bits of a numeric id that count the operations of its load. An `int` has room for few. */
+export function indexBitsOf(type: Statements['idType']): number {
+  return type === 'int' ? 19 : 26
+}
+
+/** The number of operations that get an id of their own. The trial of the statements takes the highest ones. */
+export function mostOperationsOf({ idType }: Statements): number {
+  return 2 ** indexBitsOf(idType) - 64 * PROBE_IDS
+}
 
 /** A statement with a database's own marks in place of `:key` and `:id`, and their values in order. */
 export function bind(
@@ -61,16 +70,11 @@ export type Statements = z.infer<typeof statementsSchema>
  *
  * @throws PreflightError for a higher limit that this load can reach
  */
-export function refuseLimit({ read }: Statements, schedules: readonly Schedule[]): void {
-  const inserts = schedules.flatMap(({ operations }) =>
-    operations.filter(({ kind }) => kind === 'insert'),
-  )
-  const most = Math.max(
-    ...Array.from(Map.groupBy(inserts, ({ key }) => key).values(), ({ length }) => length),
-  )
+export function refuseLimit({ read }: Statements, largestSet: () => number): void {
   for (const [, rows] of wordsOf(read)
     .join(' ')
     .matchAll(/\b(?:LIMIT(?: 0)?|FETCH \w+) (\d+)/g)) {
+    const most = largestSet()
     if (Number(rows) < PROBE_IDS || Number(rows) >= most) continue
     throw new PreflightError(
       `The statements of the clients were refused. Your read returns at most ${rows} ids, but a key can get ${most}.`,

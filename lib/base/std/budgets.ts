@@ -152,7 +152,7 @@ export const BUDGETS = {
   workerStops: 10_000,
   /** Clients in the zones to have some operations acknowledged, a few seconds' worth. */
   clientsServed: 60_000,
-  /** The clients' last reads to be answered, if some were not at the first try. */
+  /** One more of the clients' last reads to be answered, while they are repeated. */
   lastReads: 60_000,
   /** Clients to be served steadily again. It is longer than the default limit on downtime. */
   clientsSteady: 160_000,

@@ -4,9 +4,8 @@ import { bind, ID_RANGES, refuseLimit, type Statements } from '../../base/model/
 import { OwnStatements } from '../../traffic/driver/client/own-statements.ts'
 import { sendOwn, tryOwn } from './own-sql.ts'
 import type { OperationConnection } from './sql-operations.ts'
-import { newLoadName } from '../../runner/scenario/clients/clients-load.ts'
-import { setSchedules } from '../../traffic/workloads/set.ts'
-import { sweepSchedules } from '../../traffic/workloads/sweep.ts'
+import { largestSet, newLoadName } from '../../runner/scenario/clients/clients-load.ts'
+import { planOf } from '../../traffic/workloads/testing/listed.ts'
 
 const INSERT = 'INSERT OR IGNORE INTO orders VALUES (:key, :id)'
 const READ = 'SELECT id FROM orders WHERE customer = :key'
@@ -54,7 +53,7 @@ function shop(change: Partial<Statements>) {
 test.for([
   ['text', /^ffffff-us/],
   ['uuid', /^[\da-f]{8}-[\da-f]{4}-1[\da-f]{3}-8000-0{12}$/],
-  ['bigint', /^\d{14}$/],
+  ['bigint', /^\d{16}$/],
   ['int', /^214\d{7}$/],
 ] as const)('ids of the type %s are read back as they were written', async ([type, stored]) => {
   const { database, probe, write, read } = shop({ keyType: type, idType: type })
@@ -118,12 +117,18 @@ test('no two loads of a deployment share an id or a key of the type int', async 
 })
 
 test('a limit is refused if the load can reach it', () => {
-  const pace = { seed: '', clients: [{ process: 'a', zone: 'a' }], durationMs: 60_000 }
-  const [small, large] = [setSchedules(pace), sweepSchedules({ ...pace, sets: 2 })]
+  const clients = ['a', 'b', 'c'].map((zone) => ({ process: zone, zone }))
+  const small = planOf({ workload: 'set', clients, durationMs: 60_000 })
+  const large = planOf({
+    workload: 'sweep',
+    clients: clients.slice(2),
+    durationMs: 60_000,
+    sets: 2,
+  })
   const check =
-    (end: string, schedules = large) =>
+    (end: string, plan = large) =>
     () =>
-      refuseLimit({ write: INSERT, read: `${READ} ${end}` }, schedules)
+      refuseLimit({ write: INSERT, read: `${READ} ${end}` }, () => largestSet(plan))
   for (const end of ['ORDER BY id limit 100', 'LIMIT 0, 100', 'FETCH FIRST 100 ROWS ONLY']) {
     expect(check(end)).toThrow('at most 100 ids, but a key can get 200')
     expect(check(end, small)).not.toThrow()

@@ -21,7 +21,7 @@ export const figureSchema = z.object({
   ownMs: z.number().nonnegative().exactOptional(),
   /** The part of a time that is known to be a wait for AWS, Kubernetes or other workloads. */
   waitedMs: z.number().nonnegative().exactOptional(),
-  /** For a downtime: the `downtimeMethod` of its result. */
+  /** For a time that depends on the load: the `downtimeMethod` of its result. */
   method: z.int().exactOptional(),
   /** Set if `underLoad` held the fault. Before 0.7.0, it healed as soon as service was steady. */
   wasHeld: z.literal(true).exactOptional(),
@@ -57,7 +57,9 @@ export function observe(
         ),
       )
   const withMethod = (figure: Figure): Figure =>
-    method !== undefined && isDowntime(figure) ? { ...figure, method } : figure
+    method !== undefined && (isDowntime(figure) || (method >= LOAD_STAYS && figure.unit === 'ms'))
+      ? { ...figure, method }
+      : figure
   return {
     subject: isTrial ? id.slice(0, id.lastIndexOf('/')) : id,
     outcome,
@@ -65,6 +67,9 @@ export function observe(
     figures: figures.map(withMethod),
   }
 }
+
+/** Since this method, the load goes on without a lost zone. That gives a returning server more to catch up. */
+const LOAD_STAYS = 2
 
 function isDowntime({ id, unit }: Figure): boolean {
   return unit === 'ms' && !id.endsWith('/steady-state')

@@ -12,12 +12,7 @@ const persisted = z.object({
   startEpochMs: z.number().optional(),
   /** See `ReceiptBook`. */
   sample: z.string().optional(),
-  loads: z.array(
-    loadRequest.extend({
-      /** How many operations of the same process had been sent before this was loaded. */
-      sentBefore: z.int(),
-    }),
-  ),
+  loads: z.array(loadRequest),
 })
 export type PersistedState = z.infer<typeof persisted>
 
@@ -61,7 +56,7 @@ export class AgentState {
   }
 
   #schedulePath(digest: string): string {
-    return join(this.#dir, `schedule-${digest}.ndjson`)
+    return join(this.#dir, `schedule-${digest}.json`)
   }
 }
 

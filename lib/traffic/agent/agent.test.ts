@@ -9,6 +9,9 @@ import { cassandraAccess } from '../../databases/cassandra/driver/access.ts'
 import { CqlNode } from '../../databases/cassandra/driver/testing/cql-node.ts'
 import type { Schedule } from '../../base/model/operation.ts'
 import { poll } from '../../base/std/poll.ts'
+import { agendaOf, ordersOf } from '../workloads/agenda.ts'
+import { completeHistory } from '../workloads/complete-history.ts'
+import { planOf } from '../workloads/testing/listed.ts'
 import type { AgentStatus } from './protocol.ts'
 import { RemoteAgent } from './remote/remote-agent.ts'
 import type { Transport } from './remote/transport.ts'
@@ -87,7 +90,6 @@ const database = () =>
   cassandraAccess('127.0.0.1', node.port, { datacenter: 'dc', consistency: 'QUORUM' })
 
 const schedule = (count: number, everyMs: number, from = 0): Schedule => ({
-  workload: 'set',
   process: 'p',
   zone: 'a',
   operations: Array.from({ length: count }, (_, i) => ({
@@ -170,6 +172,56 @@ test('a killed process is followed by one that tells what was durable and goes o
   expect([...known].every((value) => sent.includes(value))).toBe(true)
   expect(sent.length).toBeGreaterThanOrEqual(known.size)
 }, 30_000)
+
+test('an agent takes over a share, and its history has all that it sent, also if it is killed', async () => {
+  begin()
+  const agent = await reached()
+  const clients = ['a', 'b', 'c'].map((zone) => ({ process: zone, zone }))
+  const plan = planOf({
+    workload: 'set',
+    clients,
+    durationMs: 60_000,
+    ratePerSecond: 50,
+    readShare: 0,
+  })
+  const orders = ordersOf(plan)[0]!
+  const startNs = nowRunNs() + 100e6
+  const untilSent = (count: number) => {
+    const { length } = node.received
+    return untilStatus(agent, () => node.received.length >= length + count)
+  }
+  const history = () => {
+    const { records } = agent.history.records(agent.clocks, startNs)
+    const untilNs = agent.status?.clients[0]?.nextDueNs
+    return completeHistory(agendaOf(orders), records, untilNs, agent.takeovers.of('a'))
+  }
+  await agent.load(orders, database())
+  await agent.start(startNs)
+  await agent.takeOver({ away: ['b'], zonesCarried: 1.5 })
+  await untilSent(30)
+  await agent.takeOver({ away: [], zonesCarried: 1 })
+  await untilSent(30)
+  // The answer to this order is lost, and so is the process.
+  agent.takeovers.noteOrder(agent.status!, ['c'])
+  await direct.call('POST', '/take-over', '{"away":["c"],"zonesCarried":1.5}')
+  const { length } = node.received
+  await expect.poll(() => node.received.length, { timeout: 20_000 }).toBeGreaterThan(length + 30)
+  await end('SIGKILL')
+  begin()
+  await untilStatus(agent, ({ incarnation }) => incarnation === 2)
+  await agent.compareClocks()
+  await untilSent(30)
+  await agent.stop()
+  await untilStatus(agent, ({ phase }) => phase === 'stopped')
+
+  const whole = history()
+  const sent = node.received.map((line) => line.split(' ').at(-1))
+  expect(new Set(sent).size).toBe(sent.length)
+  expect(whole.map(({ value }) => value)).toEqual(expect.arrayContaining(sent))
+  const owners = whole.map(({ forZone = '-' }) => forZone).join('')
+  expect(owners).toMatch(/^-*(b--){5,}b?-{20,}(c-+){5,}c?-{20,}$/)
+  expect(whole.filter(({ forZone, outcome }) => forZone === 'b' && outcome !== 'ok')).toEqual([])
+}, 60_000)
 
 test('refuses what makes no sense, and a schedule that is not whole', async () => {
   begin()

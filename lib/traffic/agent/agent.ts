@@ -7,7 +7,7 @@ import { OperationClient } from '../driver/client/operation-client.ts'
 import { type Driver, UnsupportedError } from '../../base/model/driver.ts'
 import { type OperationRecord, receiptsIn } from '../../base/model/operation.ts'
 import { messageOf } from '../../base/std/message-of.ts'
-import { parseSchedule } from '../workloads/schedule-text.ts'
+import { agendaOf, ordersSchema } from '../workloads/agenda.ts'
 import { AgentState } from './agent-state.ts'
 import { OpenLoop } from './open-loop.ts'
 import type {
@@ -16,6 +16,7 @@ import type {
   LoadRequest,
   ReceiptsRequest,
   SetUpAnswer,
+  TakeOverRequest,
 } from './protocol.ts'
 import { Spool } from './spool.ts'
 import type { Load } from '../../base/model/load.ts'
@@ -49,6 +50,7 @@ export class Agent {
   #databaseKey = ''
   #startClockNs: number | undefined
   #isStopping = false
+  #isPaused = false
   #waiting: OperationRecord[] = []
   #flushTimer: NodeJS.Timeout | undefined
   #flushing: Promise<void> = Promise.resolve()
@@ -106,11 +108,8 @@ export class Agent {
     if (phase === 'running') throw new AgentRefusal('A schedule is loaded before the start.')
     const text = await this.#assemble(request)
     await this.#state.keepSchedule(request.digest, text)
-    const sentBefore = this.#take(text)
-    await this.#state.change({
-      phase: 'loaded',
-      loads: [...loads, { ...request, sentBefore }],
-    })
+    this.#take(text)
+    await this.#state.change({ phase: 'loaded', loads: [...loads, request] })
     // Connects now, so that the first operation finds a connection. An error here comes again
     // there.
     this.#connect(request.database)
@@ -155,6 +154,13 @@ export class Agent {
     }
   }
 
+  /** See `OpenLoop.takeOver`. It has no effect unless the clients are sending. */
+  takeOver({ away, zonesCarried }: TakeOverRequest): void {
+    if (this.status().phase !== 'running' || this.#isPaused) return
+    for (const loop of this.#loops.values()) loop.takeOver(away)
+    if (this.#database) this.#database.zonesCarried = zonesCarried
+  }
+
   /** Sends nothing more. Running operations continue until they end; the status says when. */
   async stop(): Promise<void> {
     if (this.#state.now.phase !== 'running') return
@@ -168,6 +174,7 @@ export class Agent {
 
   /** Sends nothing more in this process. Unlike after `stop`, the next process goes on. */
   async pause(): Promise<void> {
+    this.#isPaused = true
     await Promise.all([...this.#loops.values()].map((loop) => loop.stop()))
     await this.#flush()
   }
@@ -180,9 +187,9 @@ export class Agent {
 
   async #resume(): Promise<void> {
     const { loads, phase, startEpochMs } = this.#state.now
-    for (const { digest, database, sentBefore } of loads) {
+    for (const { digest, database } of loads) {
       this.#connect(database)
-      this.#take(await this.#state.readSchedule(digest), sentBefore)
+      this.#take(await this.#state.readSchedule(digest))
     }
     if (startEpochMs !== undefined) this.#startClockNs = this.#clock.ofEpochMs(startEpochMs)
     if (phase !== 'running') return
@@ -192,23 +199,16 @@ export class Agent {
     }
   }
 
-  /** @returns how many operations of the process had been sent */
-  #take(text: string, sentBefore?: number): number {
-    const schedule = parseSchedule(text)
-    const loop = this.#loops.get(schedule.process)
-    if (loop) {
-      if (sentBefore !== undefined) loop.skip(sentBefore)
-      const { sent } = loop
-      loop.extend(schedule)
-      return sent
-    }
-    const made = new OpenLoop(schedule, {
+  #take(text: string): void {
+    const agenda = agendaOf(ordersSchema.parse(JSON.parse(text)))
+    const loop = this.#loops.get(agenda.process)
+    if (loop) return loop.replace(agenda)
+    const made = new OpenLoop(agenda, {
       nowNs: () => this.#nowNs(),
       run: (operation) => this.#run(operation),
       onRecord: (record) => this.#keep(record),
     })
-    this.#loops.set(schedule.process, made)
-    return 0
+    this.#loops.set(agenda.process, made)
   }
 
   #run: ConstructorParameters<typeof OpenLoop>[1]['run'] = (operation) => {

@@ -2,8 +2,8 @@ import type {
   OperationAnswer,
   OperationRecord,
   PlannedOperation,
-  Schedule,
 } from '../../base/model/operation.ts'
+import { type Agenda, firstDueAt, type Takeover } from '../workloads/agenda.ts'
 import type { ClientStatus } from './protocol.ts'
 
 /** The clock and the functions that an open loop works with. */
@@ -23,100 +23,105 @@ const LONGEST_TIMER_MS = 60_000
  * it is sent as soon as possible. Its latency still counts from the time when it was due.
  */
 export class OpenLoop {
-  readonly process: string
-  readonly #zone: string
-  readonly #operations: PlannedOperation[]
   readonly #options: OpenLoopOptions
   readonly #counts = { ok: 0, fail: 0, info: 0 }
   readonly #inFlight = new Set<Promise<void>>()
-  #next = 0
+  #agenda: Agenda
+  /** All operations with a lower index were sent or skipped. */
+  #passed: number
+  /** The first one says from where this process has sent. */
+  #takeovers: Takeover[] = []
   #timer: NodeJS.Timeout | undefined
+  #isStopped = true
 
-  constructor(schedule: Schedule, options: OpenLoopOptions) {
-    this.process = schedule.process
-    this.#zone = schedule.zone
-    this.#operations = [...schedule.operations]
+  constructor(agenda: Agenda, options: OpenLoopOptions) {
+    this.#agenda = agenda
+    this.#passed = agenda.firstIndex
     this.#options = options
   }
 
-  /** Adds operations of the same process, which are due after all the earlier ones. */
-  extend({ operations }: Schedule): void {
-    const last = this.#operations.at(-1)
-    const [first] = operations
-    if (last && first && first.index <= last.index) {
+  /** Goes on with later operations of the same process. Those that a stop has left unsent stay unsent. */
+  replace(agenda: Agenda): void {
+    const { process, firstIndex, endIndex } = agenda
+    if (firstIndex < endIndex && firstIndex < this.#agenda.endIndex) {
       throw new RangeError(
-        `Operation ${first.index} of ${this.process} is not after ${last.index}, its last one.`,
+        `Operation ${firstIndex} of ${process} is not after ${this.#agenda.endIndex - 1}, its last one.`,
       )
     }
-    // Operations that an earlier stop left unsent stay unsent.
-    this.#operations.length = this.#next
-    for (const operation of operations) this.#operations.push(operation)
-  }
-
-  /** How many operations were sent, or skipped. */
-  get sent(): number {
-    return this.#next
-  }
-
-  /** Treats the first `count` operations as sent. */
-  skip(count: number): void {
-    this.#next = count
+    this.#agenda = agenda
+    this.#passed = firstIndex
   }
 
   /** Skips the operations that were due earlier: a process that died may have sent them. */
   skipUntil(dueNs: number): void {
-    const index = this.#operations.findIndex((operation) => operation.dueNs >= dueNs)
-    this.#next = index === -1 ? this.#operations.length : index
+    this.#passed = firstDueAt(this.#agenda, dueNs)
+  }
+
+  /** From now on, it also sends its part of these zones' operations, and of no others. It must be running. */
+  takeOver(away: readonly string[]): void {
+    const fromIndex = Math.max(this.#passed, firstDueAt(this.#agenda, this.#options.nowNs()))
+    this.#takeovers.push({ fromIndex, away })
+    this.start()
   }
 
   /** Begins to send, or continues. */
   start(): void {
     clearTimeout(this.#timer)
+    this.#isStopped = false
+    if (this.#takeovers.length === 0) this.#takeovers.push({ fromIndex: this.#passed, away: [] })
     const { nowNs } = this.#options
-    for (;;) {
-      const operation = this.#operations[this.#next]
-      if (!operation) return
-      const waitNs = operation.dueNs - nowNs()
+    for (let index = this.#next(); index !== undefined; index = this.#next()) {
+      const waitNs = this.#agenda.dueNs(index) - nowNs()
       if (waitNs > 0) {
         const waitMs = Math.min(Math.ceil(waitNs / 1e6), LONGEST_TIMER_MS)
         this.#timer = setTimeout(() => this.start(), waitMs)
         return
       }
-      this.#next += 1
-      const sent = this.#send(operation).finally(() => this.#inFlight.delete(sent))
+      this.#passed = index + 1
+      const { isOneByOne } = this.#agenda
+      const operation = this.#agenda.operation(index)
+      const sent = this.#send(isOneByOne ? { ...operation, dueNs: nowNs() } : operation).finally(
+        () => {
+          this.#inFlight.delete(sent)
+          if (isOneByOne && !this.#isStopped) this.start()
+        },
+      )
       this.#inFlight.add(sent)
+      if (isOneByOne) return
     }
   }
 
   /** Sends nothing more; resolves when all sent operations have ended. */
   async stop(): Promise<void> {
     clearTimeout(this.#timer)
+    this.#isStopped = true
     await Promise.all(this.#inFlight)
   }
 
   status(): ClientStatus {
-    const next = this.#operations[this.#next]
+    const next = this.#next()
     return {
-      process: this.process,
-      operations: this.#operations.length,
-      ...(next === undefined ? {} : { nextDueNs: next.dueNs }),
+      process: this.#agenda.process,
+      ...(next === undefined ? {} : { nextDueNs: this.#agenda.dueNs(next) }),
       counts: { ...this.#counts },
       inFlight: this.#inFlight.size,
+      passed: this.#passed,
+      takeovers: this.#takeovers,
     }
+  }
+
+  #next(): number | undefined {
+    for (let index = this.#passed; index < this.#agenda.endIndex; index += 1)
+      if (this.#agenda.has(index, this.#takeovers)) return index
+    return undefined
   }
 
   async #send(operation: PlannedOperation): Promise<void> {
     const { nowNs, run, onRecord } = this.#options
+    const { process, zone } = this.#agenda
     const sentNs = nowNs()
     const answer = await run(operation)
     this.#counts[answer.outcome] += 1
-    onRecord({
-      ...operation,
-      process: this.process,
-      zone: this.#zone,
-      sentNs,
-      doneNs: nowNs(),
-      ...answer,
-    })
+    onRecord({ ...operation, process, zone, sentNs, doneNs: nowNs(), ...answer })
   }
 }

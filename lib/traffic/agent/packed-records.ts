@@ -23,10 +23,12 @@ export type PackedRecord = z.infer<typeof packedRecord>
 
 /** Shorter reads stay as they are, because people read histories too. */
 const MIN_PACKED = 16
+/** A load reads ever new sets, so a packer forgets those that it has not seen for longest. */
+const MOST_REMEMBERED = 512
 
 /** Packs the records of one stream, in their order. A new packer may continue a stream. */
 export function recordPacker(): (record: OperationRecord) => PackedRecord {
-  const swap = lastReads()
+  const swap = lastReads(MOST_REMEMBERED)
   return (record) => {
     if (record.found === undefined) return record
     const { found, ...rest } = record
@@ -54,15 +56,16 @@ export function recordUnpacker(): (record: PackedRecord) => OperationRecord {
 type Found = readonly FoundValue[]
 
 /** Remembers the values of the last read of each kind and key. */
-function lastReads(): (
-  read: OperationRecord,
-  next: (before: Found) => Found,
-) => { before: Found; now: Found } {
+function lastReads(
+  most = Infinity,
+): (read: OperationRecord, next: (before: Found) => Found) => { before: Found; now: Found } {
   const last = new Map<string, Found>()
   return ({ kind, key }, next) => {
     const before = last.get(`${kind} ${key}`) ?? []
     const now = next(before)
+    last.delete(`${kind} ${key}`)
     last.set(`${kind} ${key}`, now)
+    if (last.size > most) last.delete(last.keys().next().value ?? '')
     return { before, now }
   }
 }

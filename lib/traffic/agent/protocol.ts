@@ -1,5 +1,6 @@
 import { z } from 'zod'
 import { operationAccess } from '../driver/client/access.ts'
+import { takeoverSchema } from '../workloads/agenda.ts'
 import { packedRecord } from './packed-records.ts'
 import { givenReceiptSchema } from '../../base/model/operation.ts'
 
@@ -9,11 +10,12 @@ import { givenReceiptSchema } from '../../base/model/operation.ts'
  * `node agent.mjs ctl` in the pod. That program reads a CtlRequest from each line of its input, and
  * answers each with a line.
  *
- *     POST /piece?of=DIGEST&index=N   a part of a schedule's text, gzip and base64
+ *     POST /piece?of=DIGEST&index=N   a part of a client's orders as JSON, gzip and base64
  *     POST /load                      LoadRequest; the schedule is durable when it is answered
  *     POST /set-up                    one try of the driver's setUp, after a load; SetUpAnswer
  *     POST /receipts                  receipts of a team's load, for the reads; answers the status
  *     POST /start                     StartRequest; answers the status
+ *     POST /take-over                 TakeOverRequest; answers the status
  *     POST /stop                      nothing more is sent; operations under way are waited for
  *     GET  /clock                     ClockReading
  *     GET  /report?after=N            the status in the first line, then chunks, a line each
@@ -72,6 +74,14 @@ export const startRequest = z.object({
   isLate: z.boolean().default(false),
 })
 
+/** The zones whose load the agent shares with the others from now on. */
+export const takeOverRequest = z.object({
+  away: z.array(z.string()).readonly(),
+  /** 1.5 if it shares one zone's load with one other client. */
+  zonesCarried: z.number().min(1),
+})
+export type TakeOverRequest = z.infer<typeof takeOverRequest>
+
 export const clockReading = z.object({ incarnation: z.int(), clockNs: z.number() })
 export type ClockReading = z.infer<typeof clockReading>
 
@@ -80,11 +90,14 @@ const counts = z.object({ ok: z.int(), fail: z.int(), info: z.int() })
 /** One client of an agent: a process with its schedule. */
 const clientStatus = z.object({
   process: z.string(),
-  operations: z.int(),
   /** Due time of the next operation that was not sent; absent when all were. */
   nextDueNs: z.number().optional(),
   counts,
   inFlight: z.int(),
+  /** All operations with a lower index were sent or skipped. */
+  passed: z.int(),
+  /** Those of this incarnation. A new one begins without any zone to stand in for. */
+  takeovers: z.array(takeoverSchema).readonly(),
 })
 export type ClientStatus = z.infer<typeof clientStatus>
 

@@ -3,7 +3,13 @@ import { once } from 'node:events'
 import { text } from 'node:stream/consumers'
 import { ZodError } from 'zod'
 import { type Agent, AgentRefusal } from './agent.ts'
-import { AGENT_HEADER, loadRequest, receiptsRequest, startRequest } from './protocol.ts'
+import {
+  AGENT_HEADER,
+  loadRequest,
+  receiptsRequest,
+  startRequest,
+  takeOverRequest,
+} from './protocol.ts'
 
 /** Answers the protocol's requests; resolves when it listens. Port 0 is any. */
 export async function serve(agent: Agent, port: number): Promise<Server> {
@@ -60,6 +66,9 @@ async function answer(agent: Agent, request: IncomingMessage): Promise<string> {
       await agent.start(startClockNs, isLate)
       break
     }
+    case 'POST /take-over':
+      agent.takeOver(takeOverRequest.parse(JSON.parse(await text(request))))
+      break
     case 'POST /stop':
       await agent.stop()
       break

@@ -1,47 +1,44 @@
-import { NO_RECORD, type OperationRecord, type Schedule } from '../../base/model/operation.ts'
+import { NO_RECORD, type OperationRecord } from '../../base/model/operation.ts'
+import { type Agenda, firstDueAt, type Takeover } from './agenda.ts'
 
 /**
- * Completes a client's history, sorted by the index of the schedule. Every operation that was due
+ * Completes a client's history, sorted by the index of its agenda. Every operation that was due
  * but left no record is added as `info`: a client that died may have sent it, and a write may have
  * happened.
  *
- * @param records the client's records, in any order
+ * @param records the client's records, in any order. Those of its other agendas are left out.
  * @param untilNs when the load was stopped: operations that were due later were never to be sent
- * @throws RangeError on a record that is not of this schedule, or two of one operation
+ * @throws RangeError on two records of one operation
  */
 export function completeHistory(
-  schedule: Schedule,
+  agenda: Agenda,
   records: readonly OperationRecord[],
   untilNs = Number.POSITIVE_INFINITY,
+  takeovers: readonly Takeover[] = [],
 ): OperationRecord[] {
-  const { process, zone, operations } = schedule
+  const { process, zone, firstIndex, endIndex } = agenda
   const byIndex = new Map<number, OperationRecord>()
   for (const record of records) {
-    if (record.process !== process || byIndex.has(record.index)) {
-      const what = `Record ${record.index} of ${record.process}`
+    const { index } = record
+    if (record.process !== process || index < firstIndex || index >= endIndex) continue
+    if (byIndex.has(index)) {
       throw new RangeError(
-        record.process === process
-          ? `${what} is there twice: its chunks were put together wrongly.`
-          : `${what} is not of the schedule of ${process}.`,
+        `Record ${index} of ${process} is there twice: its chunks were put together wrongly.`,
       )
     }
-    byIndex.set(record.index, record)
+    byIndex.set(index, record)
   }
   const complete: OperationRecord[] = []
-  for (const operation of operations) {
-    const { index, dueNs } = operation
-    // A wait calls this twice a second, and most of a schedule is never due.
-    if (dueNs >= untilNs && byIndex.size === 0) break
+  const dueEnd = firstDueAt(agenda, untilNs)
+  for (let index = firstIndex; index < dueEnd || byIndex.size > 0; index += 1) {
     const record = byIndex.get(index)
     byIndex.delete(index)
     if (record !== undefined) complete.push(record)
-    else if (dueNs < untilNs) {
-      const times = { sentNs: dueNs, doneNs: dueNs }
+    else if (index < dueEnd && agenda.has(index, takeovers)) {
+      const operation = agenda.operation(index)
+      const times = { sentNs: operation.dueNs, doneNs: operation.dueNs }
       complete.push({ ...operation, process, zone, ...times, outcome: 'info', error: NO_RECORD })
     }
-  }
-  for (const index of byIndex.keys()) {
-    throw new RangeError(`Record ${index} of ${process} is not of its schedule.`)
   }
   return complete
 }

@@ -24,16 +24,11 @@ const loads = tuple(nat(2 ** 30), nat(2 ** 30)).map(([drawn, seed]) => {
 })
 
 function schedules(
-  {
-    operations,
-    intervalNs,
-    options,
-  }: { operations: number; intervalNs: number; options: { seed: string } },
+  { operations, intervalNs }: { operations: number; intervalNs: number },
   next: (i: number, process: string) => Omit<PlannedOperation, 'index' | 'dueNs'>,
 ): Schedule[] {
   return CLIENTS.map((client) => ({
     ...client,
-    workload: options.seed,
     operations: Array.from({ length: operations }, (_, index) => ({
       index,
       dueNs: index * intervalNs,

@@ -2,25 +2,23 @@ import type { OperationRecord } from '../../base/model/operation.ts'
 import { unsoughtBy } from './receipts.ts'
 
 /**
- * The last reads that must be repeated: one for each set, ledger or bank that no client has read, or that
- * has a receipt which no client has looked for.
+ * Those of the last reads that no client has got an answer to, or whose set has a receipt that no client has
+ * looked for.
  *
  * @param fromNs when the last reads began
  */
-export function unansweredReads(
+export function unansweredReads<Read extends Pick<OperationRecord, 'kind' | 'key'>>(
+  reads: readonly Read[],
   history: readonly OperationRecord[],
   fromNs: number,
-): Pick<OperationRecord, 'kind' | 'key'>[] {
-  const given = Map.groupBy(
-    history.filter(({ receipt }) => receipt !== undefined),
-    ({ key }) => key,
-  )
-  const last = history.filter(({ dueNs }) => dueNs >= fromNs)
-  return [...Map.groupBy(last, ({ kind, key }) => `${kind} ${key}`).values()].flatMap((tries) => {
-    const answered = tries.filter(({ outcome }) => outcome === 'ok')
-    const due = tries.slice(0, 1).map(({ kind, key }) => ({ kind, key }))
-    return due.filter(
-      ({ key }) => answered.length === 0 || unsoughtBy(answered, given.get(key) ?? []).length > 0,
+): Read[] {
+  const bySet = Map.groupBy(history, ({ key }) => key)
+  return reads.filter((read) => {
+    const ofSet = bySet.get(read.key) ?? []
+    const answered = ofSet.filter(
+      ({ kind, outcome, dueNs }) => kind === read.kind && outcome === 'ok' && dueNs >= fromNs,
     )
+    const given = ofSet.filter(({ receipt }) => receipt !== undefined)
+    return answered.length === 0 || unsoughtBy(answered, given).length > 0
   })
 }

@@ -1,5 +1,6 @@
 import { availableParallelism } from 'node:os'
 import { expect, test, vi } from 'vitest'
+import { listed } from '../../../traffic/workloads/testing/listed.ts'
 import type { ScenarioContext } from '../context.ts'
 import { loadOf, newLoadName } from './clients-load.ts'
 import type { LoadParams } from './clients-options.ts'
@@ -25,12 +26,12 @@ test.for<[string, number, LoadParams, { writes: number; reads: number; told: num
   const control = { info: { id: 'db/a/b' }, evidence: tell }
   // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- A load needs only these parts.
   const context = { run, control } as unknown as ScenarioContext
-  const { schedules } = loadOf(
+  const { plan } = loadOf(
     context,
     { ...params, durationSeconds: 3 },
     { name: 'x', zones: ['a'], latestShare: 0 },
   )
-  const due = schedules[0]!.operations.filter(({ dueNs }) => dueNs < 3e9)
+  const due = listed(plan)[0]!.operations.filter(({ dueNs }) => dueNs < 3e9)
   const writes = due.filter((one) => one.kind === 'insert').length
   expect({ writes, reads: due.length - writes, told: tell.mock.calls.length }).toEqual(expected)
 })
@@ -42,7 +43,7 @@ test.for<LoadParams>([{}, { sets: 4 }, { workload: 'bank' }, { workload: 'availa
     const context: ScenarioContext = Object.create({ run, control: { info: { id: 'db/a/b' } } })
     const operationsOf = () => {
       const target = { name: newLoadName(), zones: ['a'], latestShare: 0 }
-      return loadOf(context, { ...params, durationSeconds: 5 }, target).schedules[0]!.operations
+      return listed(loadOf(context, { ...params, durationSeconds: 5 }, target).plan)[0]!.operations
     }
     const [first, second] = [operationsOf(), operationsOf()]
     expect(second.map(({ kind }) => kind)).toEqual(first.map(({ kind }) => kind))

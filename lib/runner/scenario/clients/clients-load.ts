@@ -3,25 +3,19 @@ import { availableParallelism } from 'node:os'
 import { RATE_EVIDENCE } from '../../../base/model/scenario.ts'
 import { NOTICE } from '../../../base/model/timeline.ts'
 import type { Schedule } from '../../../base/model/operation.ts'
-import { availabilitySchedules } from '../../../traffic/workloads/availability.ts'
-import { bankNames, bankSchedules, finalBankReads } from '../../../traffic/workloads/bank.ts'
-import { readSchedules } from '../../../traffic/workloads/reads.ts'
-import {
-  type LastReadOptions,
-  readsOfSets,
-  type SeriesOptions,
-  type SetRead,
-} from '../../../traffic/workloads/series.ts'
-import { DEFAULT_READ_SHARE, finalSetReads, setSchedules } from '../../../traffic/workloads/set.ts'
-import { finalSweepReads, sweepSchedules } from '../../../traffic/workloads/sweep.ts'
+import { agendaOf, operationsOf, ordersOf, slotCount } from '../../../traffic/workloads/agenda.ts'
+import { bankNames } from '../../../traffic/workloads/bank.ts'
+import { finalReads, type ReadsPace, readsOfSets } from '../../../traffic/workloads/last-reads.ts'
+import type { LoadPlan, SetRead } from '../../../traffic/workloads/load-plan.ts'
+import { DEFAULT_READ_SHARE } from '../../../traffic/workloads/set.ts'
 import type { ScenarioContext } from '../context.ts'
 import { givenMs } from '../../../base/model/call-options.ts'
 import { ID_RANGES } from '../../../base/model/statements.ts'
 import type { LoadParams } from './clients-options.ts'
 
-/** The schedules of a load, and of the last reads after it was stopped. */
+/** A load, and the last reads after it was stopped. */
 export interface ClientsLoad {
-  readonly schedules: readonly Schedule[]
+  readonly plan: LoadPlan
   /** The factor by which the lab has lowered the rate; 1 if it has not. */
   readonly slowdown: number
   /** Each call continues the schedules of the call before. */
@@ -55,49 +49,65 @@ interface LoadTarget {
   readonly latestShare: number
   /** Set for an application that takes no test data. */
   readonly onlyReads?: boolean | undefined
+  /** Set if a team's `find` makes the reads. */
+  readonly hasOwnLoad?: boolean
+  /** The load ends before it would need more ids than this. */
+  readonly mostOperations?: number | undefined
 }
 
-/** Makes the schedules for the clients of these zones from the run's seed. */
+/** Plans the load of the clients of these zones from the run's seed. */
 export function loadOf(
   context: ScenarioContext,
   params: LoadParams,
-  { name, zones, latestShare, onlyReads }: LoadTarget,
+  target: LoadTarget,
 ): ClientsLoad {
   const { run, control } = context
-  const slowdown = chooseSlowdown(context, params)
-  const shared = {
-    seed: `${run.seed}/${control.info.id}`,
-    clients: zones.map((zone) => ({ process: `${name}-${zone}`, zone })),
-    durationMs: durationMsOf(params),
-    ratePerSecond: params.ratePerSecond ?? DEFAULT_RATE_PER_SECOND / slowdown,
-    latestShare,
+  const {
     name,
+    zones,
+    latestShare,
+    mostOperations = Infinity,
+    hasOwnLoad: isOneByOne = false,
+  } = target
+  const slowdown = chooseSlowdown(context, params)
+  const ratePerSecond = params.ratePerSecond ?? DEFAULT_RATE_PER_SECOND / slowdown
+  const plan: LoadPlan = {
+    ...workloadOf(params, target, slowdown),
+    seed: `${run.seed}/${control.info.id}`,
+    name,
+    clients: zones.map((zone) => ({ process: `${name}-${zone}`, zone })),
+    durationMs: Math.min(
+      durationMsOf(params),
+      (1000 * mostOperations) / zones.length / ratePerSecond,
+    ),
+    ratePerSecond,
+    latestShare,
     ...(params.readShare === undefined ? {} : { readShare: params.readShare }),
   }
-  const { schedules, finalReads }: ReturnType<typeof workloadOf> = onlyReads
-    ? { schedules: readSchedules(shared) }
-    : workloadOf(params, shared, slowdown)
-  let [latest, turns] = [schedules, 0]
-  const next = (nowMs: number): Pick<LastReadOptions, 'firstIndex' | 'startMs'> => ({
-    firstIndex: Math.max(...latest.map(({ operations }) => operations.at(-1)?.index ?? -1)) + 1,
-    startMs: nowMs + FINAL_READS_AFTER_MS,
-  })
+  let [firstIndex, turns] = [slotCount(plan), 0]
+  const next = (nowMs: number, make: (pace: ReadsPace) => Schedule[]): Schedule[] => {
+    const schedules = make({ firstIndex, startMs: nowMs + FINAL_READS_AFTER_MS, isOneByOne })
+    firstIndex += Math.max(0, ...schedules.map(({ operations }) => operations.length))
+    return schedules
+  }
   return {
-    schedules,
+    plan,
     slowdown,
     lastReads: (nowMs) => {
-      if (!finalReads) return []
-      const untilMs = Math.min(nowMs, shared.durationMs)
-      latest = finalReads({ ...shared, ...next(nowMs), untilMs })
-      return latest
+      // There are many small sets to read, but a rate that the scenario has set is never exceeded.
+      const isFaster = plan.workload === 'set' && params.ratePerSecond === undefined
+      const readsPerSecond = (isFaster ? 2 : 1) * ratePerSecond
+      const untilMs = Math.min(nowMs, plan.durationMs)
+      return next(nowMs, (pace) => finalReads(plan, untilMs, { ...pace, readsPerSecond }))
     },
     readsOf: (reads, nowMs, repeats = 0) => {
       const first = turns % zones.length
-      const clients = [...shared.clients.slice(first), ...shared.clients.slice(0, first)]
+      const clients = [...plan.clients.slice(first), ...plan.clients.slice(0, first)]
       turns += 1
-      const readsPerSecond = shared.ratePerSecond / 2 ** Math.min(repeats, MOST_HALVINGS)
-      latest = readsOfSets(reads, { ...shared, ...next(nowMs), clients, readsPerSecond })
-      return latest
+      const readsPerSecond = ratePerSecond / 2 ** Math.min(repeats, MOST_HALVINGS)
+      return next(nowMs, (pace) =>
+        readsOfSets({ ...plan, clients }, reads, { ...pace, readsPerSecond }),
+      )
     },
   }
 }
@@ -120,28 +130,31 @@ function chooseSlowdown(
   return ONE_CORE_SLOWDOWN
 }
 
-/** The schedules of a workload, and the way to make its last reads, if it has any. */
 function workloadOf(
-  { workload, sets, ratePerSecond }: LoadParams,
-  shared: SeriesOptions & { readonly latestShare: number },
+  { workload = 'set', sets }: LoadParams,
+  { onlyReads, latestShare }: LoadTarget,
   slowdown: number,
-): { readonly schedules: readonly Schedule[]; readonly finalReads?: typeof finalSetReads } {
-  if (workload === 'availability') return { schedules: availabilitySchedules(shared) }
-  if (workload === 'bank') return { schedules: bankSchedules(shared), finalReads: finalBankReads }
-  if (sets !== undefined) {
-    return {
-      schedules: sweepSchedules({ ...shared, sets }),
-      finalReads: (last) => finalSweepReads({ ...last, sets }),
-    }
-  }
+): Pick<LoadPlan, 'workload' | 'sets' | 'readShare'> {
+  if (onlyReads) return { workload: 'reads' }
+  if (workload !== 'set') return { workload }
+  if (sets !== undefined) return { workload: 'sweep', sets }
   // A slower load reads as often, so that it measures the downtime of reads as finely.
-  const readShare = slowdown * (shared.latestShare > 0 ? LAGGING_READ_SHARE : DEFAULT_READ_SHARE)
-  // There are many small sets to read, but a rate that the scenario has set is never exceeded.
-  const readsPerSecond = ratePerSecond ?? (2 * DEFAULT_RATE_PER_SECOND) / slowdown
   return {
-    schedules: setSchedules({ readShare, ...shared }),
-    finalReads: (last) => finalSetReads({ ...last, readsPerSecond }),
+    workload,
+    readShare: slowdown * (latestShare > 0 ? LAGGING_READ_SHARE : DEFAULT_READ_SHARE),
   }
+}
+
+/** The most ids that a set can get. A zone that is cut off goes on writing, while the others write its share too. */
+export function largestSet(plan: LoadPlan): number {
+  const sizes = new Map<string, number>()
+  for (const orders of ordersOf(plan)) {
+    for (const { kind, key } of operationsOf(agendaOf(orders)))
+      if (kind === 'insert') sizes.set(key, (sizes.get(key) ?? 0) + 1)
+  }
+  const most = [...sizes.values()].reduce((a, b) => Math.max(a, b), 0)
+  // No fault lasts long enough to fill a fixed set.
+  return plan.workload === 'set' ? most + Math.ceil(most / plan.clients.length) : most
 }
 
 /** The banks between whose accounts a load moves money. They must exist before the load begins. */

@@ -1,10 +1,12 @@
 import { InconclusiveError } from '../../../base/model/errors.ts'
-import { NO_RECORD, type Schedule } from '../../../base/model/operation.ts'
+import { NO_RECORD } from '../../../base/model/operation.ts'
 import { NOTICE } from '../../../base/model/timeline.ts'
 import { budgetMs } from '../../../base/std/budgets.ts'
 import { pollOrLast, until, WaitTimeoutError } from '../../../base/std/poll.ts'
 import { formatDuration } from '../../../base/std/text.ts'
 import type { RemoteAgent } from '../../../traffic/agent/remote/remote-agent.ts'
+import { agendaOf, operationsOf, type Orders, ordersOf } from '../../../traffic/workloads/agenda.ts'
+import type { LoadPlan } from '../../../traffic/workloads/load-plan.ts'
 import { commonErrorsIn } from '../../../verdict/checkers/common-errors.ts'
 import { groupsIn, isOf, type OperationGroup } from '../../../verdict/checkers/operation-groups.ts'
 import {
@@ -31,16 +33,16 @@ export async function untilServed(
   wait: {
     readonly what: string
     readonly agents: readonly RemoteAgent[]
-    readonly schedules: readonly Schedule[]
+    readonly plan: LoadPlan
     readonly slowdown: number
     readonly operations: number
   },
 ): Promise<void> {
   const { what, agents, operations } = wait
   const before = agents.map((agent) => acknowledgedBy(agent))
-  const schedules = wait.schedules.filter(({ zone }) => agents.some((one) => one.zone === zone))
+  const orders = ordersOf(wait.plan).filter(({ zone }) => agents.some((one) => one.zone === zone))
   const fromNs = clients.nowNs()
-  const earliestNs = whenAllGroupsWereDue(schedules, fromNs)
+  const earliestNs = whenAllGroupsWereDue(orders, fromNs)
   const limitMs = budgetMs('clientsServed') * wait.slowdown
   try {
     await until({ what, budget: 'clientsServed', budgetMs: limitMs }, () => {
@@ -60,11 +62,9 @@ export async function untilServed(
  * A check needs answers to writes and to reads, and reads are rare and come at random. So a wait
  * lasts until each zone has sent more of both than may fail by chance.
  */
-function whenAllGroupsWereDue(schedules: readonly Schedule[], nowNs: number): number {
-  const timesNs = schedules.flatMap(({ operations }) => {
-    const next = operations.filter(
-      ({ dueNs }) => dueNs > nowNs && dueNs < nowNs + NEXT_DUE_WITHIN_NS,
-    )
+function whenAllGroupsWereDue(orders: readonly Orders[], nowNs: number): number {
+  const timesNs = orders.flatMap((own) => {
+    const next = [...operationsOf(agendaOf(own), nowNs, nowNs + NEXT_DUE_WITHIN_NS)]
     return groupsIn(next).flatMap((group) =>
       next
         .filter((one) => isOf(one, group))

@@ -1,6 +1,7 @@
 import type { AgentFleet, ZoneHistory } from '../../../traffic/agent/remote/fleet.ts'
 import type { RemoteAgent } from '../../../traffic/agent/remote/remote-agent.ts'
-import type { SetRead } from '../../../traffic/workloads/series.ts'
+import { ordersOf } from '../../../traffic/workloads/agenda.ts'
+import type { SetRead } from '../../../traffic/workloads/load-plan.ts'
 import { ledgerAsSet } from '../../../verdict/checkers/bank.ts'
 import type { Phase } from '../../../verdict/checkers/phases.ts'
 import { TrialHistory } from '../../../verdict/trial/trial-history.ts'
@@ -9,6 +10,7 @@ import { dataNameOf } from '../../../base/model/data-name.ts'
 import { InconclusiveError } from '../../../base/model/errors.ts'
 import type { GivenReceipt, OperationRecord, Schedule } from '../../../base/model/operation.ts'
 import type { ClientsLoad } from './clients-load.ts'
+import { awayZones } from './away-zones.ts'
 import { clockUncertaintyNs } from './clock-uncertainty.ts'
 import type { ScenarioContext } from '../context.ts'
 import { phasesOf, RECOVERED } from './phases.ts'
@@ -68,7 +70,7 @@ export class Clients {
       const { fleet, load, database, bundled } = installed
       const clients = new Clients(context, installed)
       context.atEnd(() => clients.#close())
-      await fleet.load(load.schedules, database.access)
+      await fleet.load(ordersOf(load.plan), database.access)
       if (bundled.load !== undefined) await tryOwnLoad(fleet.agents, bundled)
       else if (prepared.ofApplication)
         await prepared.ofApplication.setUp(fleet.agents, database.access)
@@ -113,7 +115,7 @@ export class Clients {
   }
 
   async #start(atRunNs?: number): Promise<void> {
-    await this.#step('start the clients', () => this.#fleet.start(atRunNs))
+    await this.#step('start the clients', () => this.#fleet.start(atRunNs, awayZones(this)))
     this.#folder ??= nextHistoryFolder(this.context, this.subject)
     this.context.run.timeline.emit({
       kind: 'clients.started',
@@ -132,10 +134,10 @@ export class Clients {
   async untilServed(options: OptionsFor<'untilServed'>): Promise<void> {
     const { operations } = options
     const agents = this.#agentsIn(options.zones)
-    const { schedules, slowdown } = this.#load
+    const { plan, slowdown } = this.#load
     const what = `${operations} operations to be acknowledged in each zone`
     await this.#step(`wait for ${what}`, () =>
-      untilServed(this, { what, agents, schedules, slowdown, operations }),
+      untilServed(this, { what, agents, plan, slowdown, operations }),
     )
   }
 

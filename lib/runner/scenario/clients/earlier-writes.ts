@@ -4,7 +4,7 @@ import {
   type OtherRow,
   receiptsIn,
 } from '../../../base/model/operation.ts'
-import type { SetRead } from '../../../traffic/workloads/series.ts'
+import type { SetRead } from '../../../traffic/workloads/load-plan.ts'
 import type { EarlierWrites } from '../../../verdict/trial/record.ts'
 import type { TrialHistory } from '../../../verdict/trial/trial-history.ts'
 import type { MissedWrite } from '../../../verdict/checkers/missed-receipts.ts'

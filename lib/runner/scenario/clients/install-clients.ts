@@ -9,11 +9,11 @@ import type { ScenarioContext } from '../context.ts'
 import { liveZone } from '../faults/fault-zones.ts'
 import { resolveZones } from '../zones.ts'
 import type { CheckedClients } from './checked-clients.ts'
-import { banksOf, type ClientsLoad, loadOf, newLoadName } from './clients-load.ts'
+import { banksOf, type ClientsLoad, largestSet, loadOf, newLoadName } from './clients-load.ts'
 import type { LoadParams } from './clients-options.ts'
 import { KeptWrites } from './earlier-writes.ts'
 import { chooseOwnLoad } from './own-load.ts'
-import { refuseLimit } from '../../../base/model/statements.ts'
+import { mostOperationsOf, refuseLimit } from '../../../base/model/statements.ts'
 
 /** A database that is ready for clients. */
 export interface ClientsDatabase {
@@ -98,8 +98,10 @@ export async function installClients(
     zones,
     latestShare,
     onlyReads: ofApplication?.onlyReads,
+    hasOwnLoad: file !== false,
+    mostOperations: statements ? mostOperationsOf(statements) : undefined,
   })
-  if (statements) refuseLimit(statements, load.schedules)
+  if (statements) refuseLimit(statements, () => largestSet(load.plan))
   const agents = await Promise.all(
     fleet.agents.map(async ({ zone, pod: name }) => {
       const { spec } = await run.cluster.core.readNamespacedPod({

@@ -71,7 +71,14 @@ test('a repeated read finds a loss', async () => {
   expect(summary).toMatch(/^1 of 4 acknowledged writes was lost/)
 })
 
-test('after a minute, the verdict is unknown, and has the error', async () => {
+test('the repeats go on for as long as some are answered', async () => {
+  const { verdict, seconds } = await end(
+    ({ key }, round) => round < 20 * (1 + Number(key.at(-1))) && TIMEOUT,
+  )
+  expect([verdict, seconds > 120]).toEqual(['true', true])
+})
+
+test('after a minute without any answer, the verdict is unknown, and has the error', async () => {
   const { verdict, summary, seconds } = await end(({ key }) => key === 's-2' && TIMEOUT)
   expect([verdict, summary]).toEqual(['unknown', expect.stringContaining('× ReadTimeout')])
   expect(seconds).toBeGreaterThan(60)

@@ -11,19 +11,22 @@ export interface LastReader {
   send(schedules: readonly Schedule[]): Promise<void>
 }
 
-/** Reads everything in every zone. Then it repeats what nobody has answered, until the time for that is up. */
+/** Reads everything in every zone. Then it repeats what nobody has answered, until that makes no more progress. */
 export async function sendLastReads(
   clients: LastReader,
   load: Pick<ClientsLoad, 'lastReads' | 'readsOf'>,
 ): Promise<void> {
   const fromNs = clients.nowNs()
   const first = load.lastReads(fromNs / 1e6)
-  if (first.length === 0) return
+  let due = first[0]?.operations ?? []
+  if (due.length === 0) return
   await clients.send(first)
-  const untilNs = clients.nowNs() + budgetMs('lastReads') * 1e6
-  for (let repeats = 1; clients.nowNs() < untilNs; repeats += 1) {
-    const due = unansweredReads(clients.records(), fromNs)
-    if (due.length === 0) return
+  let progressNs = clients.nowNs()
+  for (let repeats = 1; ; repeats += 1) {
+    const left = unansweredReads(due, clients.records(), fromNs)
+    if (left.length < due.length) progressNs = clients.nowNs()
+    if (left.length === 0 || clients.nowNs() - progressNs > budgetMs('lastReads') * 1e6) return
+    due = left
     await clients.send(load.readsOf(due, clients.nowNs() / 1e6, repeats))
   }
 }

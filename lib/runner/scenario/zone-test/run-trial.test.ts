@@ -29,7 +29,9 @@ async function trial(model: Model, given: Partial<TrialPlan> = {}) {
 const noWrites: Model['serves'] = ({ kind }, { isDark }) => !(isDark && kind === 'insert')
 const losesAllEarlier: Model['shows'] = (row, _, { since }) => since < 0 || row.since > 0
 const failsInC: Model['serves'] = ({ zone }, { isDark }) => !(isDark && zone === 'c')
-const flaky: Model['serves'] = ({ index }, { isDark }) => !isDark || index % 3 > 0
+/** The three clients take turns with the indexes. */
+const stepOf = (index: number): number => Math.floor(index / 3)
+const flaky: Model['serves'] = ({ index }, { isDark }) => !isDark || stepOf(index) % 3 > 0
 const goesOnAlone: Model = {
   failover: 0,
   oldPrimaryGoesOn: true,
@@ -143,7 +145,8 @@ describe('does not survive', () => {
     [
       'a trickle of writes',
       {
-        serves: ({ kind, index }, { since }) => since < 0 || kind !== 'insert' || index % 20 === 0,
+        serves: ({ kind, index }, { since }) =>
+          since < 0 || kind !== 'insert' || stepOf(index) % 20 === 0,
       },
       /^Writes stopped for at least/,
     ],

@@ -49,10 +49,7 @@ test('the time limit for the last reads begins only when they are all due', asyn
   using fleet = await install([])
   const agent = fleet.agents[0]!
   const operations = [{ index: 0, kind: 'read-set', key: 'a', dueNs: 0.2e9 }] as const
-  await fleet.load(
-    [{ workload: 'set', process: 'a', zone: agent.zone, operations }],
-    Object.create({}),
-  )
+  await fleet.load([{ process: 'a', zone: agent.zone, operations }], Object.create({}))
   await fleet.start(0)
   await fleet.stop()
   const first = await Promise.race([fleet.allDone(), delay(100, 'still waiting')])

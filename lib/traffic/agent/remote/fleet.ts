@@ -4,16 +4,18 @@ import { type ChangeLog, deletionOf, type EventSink } from '../../../cluster/kub
 import { type Cluster, explainApiError, orAbsent } from '../../../cluster/kube/client/cluster.ts'
 import { InconclusiveError } from '../../../base/model/errors.ts'
 import type { DatabaseAccess } from '../../../base/model/database-access.ts'
-import type { GivenReceipt, OperationRecord, Schedule } from '../../../base/model/operation.ts'
+import type { GivenReceipt, OperationRecord } from '../../../base/model/operation.ts'
 import type { Zone } from '../../../base/model/target.ts'
 import { randomLetters } from '../../../base/std/ids.ts'
 import { inTime, poll } from '../../../base/std/poll.ts'
 import { accessInZone, type OperationAccess } from '../../driver/client/access.ts'
 import { loginMount } from '../../driver/login/login-files.ts'
+import { type Agenda, agendaOf, type Orders } from '../../workloads/agenda.ts'
 import { completeHistory } from '../../workloads/complete-history.ts'
 import { bundleAgent, type BundledDatabase } from '../bundle.ts'
 import { agentConfigMap, agentPod } from './agent-pod.ts'
 import { AgentFollower } from './follow-agent.ts'
+import { type IsAway, LoadShares } from './load-shares.ts'
 import { ReceiptLog } from './receipt-log.ts'
 import { RemoteAgent } from './remote-agent.ts'
 import { readNodes } from '../../../cluster/kube/node-state.ts'
@@ -56,7 +58,7 @@ interface Member {
   follower?: AgentFollower
   isLost: boolean
   /** In the order in which they were loaded. After `untilNs`, nothing of the schedule was sent. */
-  readonly loads: { readonly schedule: Schedule; untilNs?: number }[]
+  readonly loads: { readonly agenda: Agenda; untilNs?: number }[]
 }
 
 /** Time between the order to start and the start, so that all agents have received the order. */
@@ -128,12 +130,12 @@ export class AgentFleet implements Disposable {
   }
 
   /** Gives each zone's agent its schedules; those of lost agents are dropped. */
-  async load(schedules: readonly Schedule[], database: OperationAccess): Promise<void> {
+  async load(orders: readonly Orders[], database: OperationAccess): Promise<void> {
     await Promise.all(
       this.#present.map(async ({ agent, loads }) => {
-        for (const schedule of schedules.filter(({ zone }) => zone === agent.zone)) {
-          await untilReached(() => agent.load(schedule, accessInZone(database, agent.zone)))
-          loads.push({ schedule })
+        for (const own of orders.filter(({ zone }) => zone === agent.zone)) {
+          await untilReached(() => agent.load(own, accessInZone(database, agent.zone)))
+          loads.push({ agenda: agendaOf(own) })
         }
       }),
     )
@@ -143,17 +145,20 @@ export class AgentFleet implements Disposable {
    * Starts all agents at one moment, and reads their histories from then on.
    *
    * @param atRunNs the start of another fleet, so that both histories count from it
+   * @param isAway says whether the other zones must carry a zone's load at the moment
    */
-  async start(atRunNs?: number): Promise<void> {
+  async start(atRunNs?: number, isAway?: IsAway): Promise<void> {
     const startRunNs = this.#startRunNs ?? atRunNs ?? this.#options.runNowNs() + HEAD_START_NS
     const isFirst = this.#startRunNs === undefined
     this.#startRunNs = startRunNs
+    const shares = isAway && new LoadShares(this.#members, isAway, this.#options.events)
     await Promise.all(
       this.#present.map(async (member) => {
         await untilReached((attempt) =>
           isFirst ? member.agent.start(startRunNs, attempt > 1) : member.agent.goOn(),
         )
-        member.follower = new AgentFollower(member.agent, this.#options.events)
+        const share = shares && (() => shares.of(member.agent.zone))
+        member.follower = new AgentFollower(member.agent, this.#options.events, share)
       }),
     )
   }
@@ -161,9 +166,10 @@ export class AgentFleet implements Disposable {
   /** Waits until every agent that can be asked has sent all it was given and knows its end. */
   async allDone(): Promise<void> {
     // The budget begins when all is due, because the last reads of a long load take over a minute.
-    const dueNs = this.#present.map(
-      ({ loads }) => loads.at(-1)?.schedule.operations.at(-1)?.dueNs ?? 0,
-    )
+    const dueNs = this.#present.map(({ loads }) => {
+      const { agenda } = loads.at(-1) ?? {}
+      return agenda && agenda.endIndex > agenda.firstIndex ? agenda.dueNs(agenda.endIndex - 1) : 0
+    })
     const leftNs = this.startRunNs + Math.max(...dueNs) - this.#options.runNowNs()
     // After the scenario's deadline, the wait below throws the reason.
     await delay(Math.max(0, leftNs) / 1e6, undefined, { signal: deadlineSignal() }).catch(
@@ -202,7 +208,7 @@ export class AgentFleet implements Disposable {
         }
         for (const load of member.loads) {
           if (load.untilNs !== undefined) continue
-          const client = status?.clients.find(({ process }) => process === load.schedule.process)
+          const client = status?.clients.find(({ process }) => process === load.agenda.process)
           load.untilNs = client?.nextDueNs ?? Number.POSITIVE_INFINITY
         }
       }),
@@ -233,15 +239,9 @@ export class AgentFleet implements Disposable {
     )
     // If nobody has stopped a load, the operations that are due later were not sent yet.
     const nowNs = this.#options.runNowNs() - this.startRunNs
-    const whole = loads.flatMap(({ schedule, untilNs = nowNs }) => {
-      const { process, operations } = schedule
-      const first = operations[0]?.index ?? 0
-      const last = operations.at(-1)?.index ?? -1
-      const own = records.filter(
-        (record) => record.process === process && record.index >= first && record.index <= last,
-      )
-      return completeHistory(schedule, own, untilNs)
-    })
+    const whole = loads.flatMap(({ agenda, untilNs = nowNs }) =>
+      completeHistory(agenda, records, untilNs, agent.takeovers.of(agenda.process)),
+    )
     return {
       zone: agent.zone,
       records: whole.toSorted((a, b) => a.dueNs - b.dueNs),

@@ -1,5 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import type { EventSink } from '../../../cluster/kube/changes.ts'
+import type { TakeOverRequest } from '../protocol.ts'
 import type { RemoteAgent } from './remote-agent.ts'
 import { AgentUnreachable } from './transport.ts'
 
@@ -13,16 +14,24 @@ export class AgentFollower {
   readonly #events: EventSink
   readonly #stop = new AbortController()
   readonly #running: Promise<void>
+  readonly #share: (() => TakeOverRequest) | undefined
   #heardAtMs = performance.now()
   #isSilent = false
   #failure: unknown
   #incarnation: number | undefined
 
-  constructor(agent: RemoteAgent, events: EventSink) {
+  /** @param share says whose load the agent must share at the moment */
+  constructor(agent: RemoteAgent, events: EventSink, share?: () => TakeOverRequest) {
+    this.#share = share
     this.#agent = agent
     this.#events = events
     this.#incarnation = agent.status?.incarnation
     this.#running = this.#follow()
+  }
+
+  /** The time since the agent's last answer. */
+  get silentMs(): number {
+    return performance.now() - this.#heardAtMs
   }
 
   /**
@@ -63,11 +72,12 @@ export class AgentFollower {
       this.#tell('agent.back', `The agent of zone ${agent.zone} answers again.`)
     }
     this.#heardAtMs = performance.now()
+    if (this.#share) await agent.takeOver(this.#share())
     await agent.passReceipts()
   }
 
   #missed(): void {
-    const silentMs = performance.now() - this.#heardAtMs
+    const { silentMs } = this
     if (this.#isSilent || silentMs < SILENT_AFTER_MS) return
     this.#isSilent = true
     const seconds = (silentMs / 1000).toFixed(0)

@@ -1,20 +1,22 @@
 import { createHash } from 'node:crypto'
 import { promisify } from 'node:util'
 import { gzip } from 'node:zlib'
-import type { Schedule } from '../../../base/model/operation.ts'
-import { serialiseSchedule } from '../../workloads/schedule-text.ts'
+import type { Orders } from '../../workloads/agenda.ts'
 import { type OperationAccess, SCHEMA_CHANGE_MS } from '../../driver/client/access.ts'
 import {
   type AgentStatus,
   agentStatus,
+  type ClientStatus,
   clockReading,
   type LoadRequest,
   PIECE_CHARACTERS,
   type SetUpAnswer,
   setUpAnswer,
+  type TakeOverRequest,
 } from '../protocol.ts'
 import { ChunkReader } from './chunk-reader.ts'
 import { ClockMap } from './clock-map.ts'
+import { KnownTakeovers } from './known-takeovers.ts'
 import { ReceiptLog } from './receipt-log.ts'
 import type { Transport } from './transport.ts'
 
@@ -32,6 +34,7 @@ export class RemoteAgent {
   readonly history: ChunkReader
   /** The agent's last report about itself. */
   status: AgentStatus | undefined
+  readonly takeovers = new KnownTakeovers()
   readonly #runNowNs: () => number
   readonly #receipts: ReceiptLog
   /** How many of them one process of the agent has got. */
@@ -70,8 +73,8 @@ export class RemoteAgent {
   }
 
   /** Hands a client's schedule over; the agent answers when it is durable and whole. */
-  async load(schedule: Schedule, database: OperationAccess): Promise<void> {
-    const text = serialiseSchedule(schedule)
+  async load(orders: Orders, database: OperationAccess): Promise<void> {
+    const text = JSON.stringify(orders)
     const digest = createHash('sha256').update(text).digest('hex')
     const packed = (await promisify(gzip)(text)).toString('base64')
     const pieces = Math.ceil(packed.length / PIECE_CHARACTERS)
@@ -120,6 +123,17 @@ export class RemoteAgent {
     await this.#tell('/start', { startClockNs: this.status?.startClockNs ?? 0 })
   }
 
+  /** Tells the agent whose load it shares from now on, unless it does so already. */
+  async takeOver(request: TakeOverRequest): Promise<void> {
+    const { away } = request
+    const { status } = this
+    const isKnown = ({ takeovers }: ClientStatus): boolean =>
+      takeovers.at(-1)?.away.join() === away.join()
+    if (status?.phase !== 'running' || status.clients.every(isKnown)) return
+    this.takeovers.noteOrder(status, away)
+    await this.#tell('/take-over', request)
+  }
+
   /** Tells the agent to send nothing more; running operations continue. */
   async stop(): Promise<void> {
     await this.#tell('/stop')
@@ -131,7 +145,7 @@ export class RemoteAgent {
       const before = this.history.last
       const report = await this.transport.call('GET', `/report?after=${before}`)
       const status = this.history.take(report, before)
-      this.status = status
+      this.#note(status)
       if (this.history.last === before || this.history.last === status.lastChunk) return status
     }
   }
@@ -139,6 +153,11 @@ export class RemoteAgent {
   async #tell(path: string, request?: unknown, timeoutMs?: number): Promise<void> {
     const body = request === undefined ? undefined : JSON.stringify(request)
     const answer = await this.transport.call('POST', path, body, timeoutMs)
-    this.status = agentStatus.parse(JSON.parse(answer))
+    this.#note(agentStatus.parse(JSON.parse(answer)))
+  }
+
+  #note(status: AgentStatus): void {
+    this.status = status
+    this.takeovers.note(status)
   }
 }

@@ -38,6 +38,11 @@ const ONE_SESSION: PoolSize = { maxConnections: 1, inTurn: 1, keepsConnections: 
  * operation is sent once or not at all. A failure is reported as a failure.
  */
 export class OperationClient {
+  /**
+   * How many zones' load it carries. It takes over their connections too, because a database must not seem
+   * overloaded for lack of ours.
+   */
+  zonesCarried = 1
   readonly #isRefusal: (error: unknown) => boolean | undefined
   readonly #dialer: Dialer
   readonly #writes: Pool
@@ -52,6 +57,7 @@ export class OperationClient {
     this.#dialer = new Dialer(driver, access, login)
     const isFull = (error: unknown): boolean => says(() => driver.isFull?.(error))
     const isGentle = application !== undefined
+    const growth = (): number => this.zonesCarried
     const pool = (role: Role, size: PoolSize, dialer: Dialer = this.#dialer): Pool => {
       const server: OperationServer = {
         open: (limitMs) => dialer.open(role, limitMs),
@@ -60,7 +66,7 @@ export class OperationClient {
       const isRenewed = application && !size.keepsConnections
       return driver.shared
         ? new SharedConnection(server, deadlineMs, isRenewed ? CONNECTION_LIFETIME_MS : Infinity)
-        : new OperationWorkers(server, { deadlineMs, isGentle, ...size })
+        : new OperationWorkers(server, { deadlineMs, isGentle, growth, ...size })
     }
     if (application) {
       // Only writes keep their connections. A server that has become a replica refuses a write,

@@ -54,6 +54,8 @@ export interface Pool {
 export interface Limits {
   readonly deadlineMs: number
   readonly maxConnections: number
+  /** The factor by which `maxConnections` grows at the moment; default 1. */
+  readonly growth?: () => number
   /** Default: WORKERS_IN_TURN. */
   readonly inTurn?: number
   /** Set if a connection is kept for as long as it works, as in an application's pool. */
@@ -78,7 +80,7 @@ interface Worker {
 export class OperationWorkers implements Pool {
   readonly #server: OperationServer
   readonly #deadlineMs: number
-  readonly #maxConnections: number
+  readonly #maxConnections: () => number
   readonly #inTurn: number
   readonly #lifetimeMs: number
   readonly #isGentle: boolean
@@ -91,7 +93,7 @@ export class OperationWorkers implements Pool {
   constructor(server: OperationServer, limits: Limits) {
     this.#server = server
     this.#deadlineMs = limits.deadlineMs
-    this.#maxConnections = limits.maxConnections
+    this.#maxConnections = () => limits.maxConnections * (limits.growth?.() ?? 1)
     this.#inTurn = limits.inTurn ?? WORKERS_IN_TURN
     this.#lifetimeMs = limits.keepsConnections ? Infinity : CONNECTION_LIFETIME_MS
     this.#isGentle = limits.isGentle ?? false
@@ -188,7 +190,7 @@ export class OperationWorkers implements Pool {
     const connecting = [...this.#all].filter(({ connection }) => !connection).length
     const isHeldBack = this.#isGentle && connecting >= this.#inTurn
     const isSmall = this.#all.size < this.#inTurn
-    const canGrow = this.#all.size < this.#maxConnections && !isHeldBack
+    const canGrow = this.#all.size < this.#maxConnections() && !isHeldBack
     if (!isSmall) {
       const known = this.#free.shift()
       if (known) return known

@@ -1,11 +1,16 @@
 import { z } from 'zod'
 import { type DriverOptions, UnsupportedError } from '../../../base/model/driver.ts'
 import type { OperationAnswer, PlannedOperation } from '../../../base/model/operation.ts'
-import { PROBE_IDS, type Statements, statementsSchema } from '../../../base/model/statements.ts'
+import {
+  indexBitsOf,
+  PROBE_IDS,
+  type Statements,
+  statementsSchema,
+} from '../../../base/model/statements.ts'
 import { refusal } from '../load/refusals.ts'
 
-/** An id is `LOAD-ZONE-INDEX`. As a number, it has these many bits for the last two. */
-const [ZONE_BITS, INDEX_BITS] = [3, 19]
+/** An id is `LOAD-ZONE-INDEX`. As a number, it has so many bits for its zone. */
+const ZONE_BITS = 3
 export const NOT_APPLIED = { outcome: 'fail', error: 'not applied' } as const
 
 const givenSchema = statementsSchema.extend({ zones: z.array(z.string()), loadName: z.string() })
@@ -34,7 +39,7 @@ export class OwnStatements {
     send: Send,
   ): Promise<OperationAnswer> {
     const [load = '', set] = key.split('-')
-    const column = asType(this.given.keyType, key, numberOf(load, Number(set)))
+    const column = asType(this.given.keyType, key, load, Number(set))
     const answer = await send({
       key: column,
       ...(value !== undefined && { id: this.#encode(value) }),
@@ -50,11 +55,13 @@ export class OwnStatements {
    */
   async probe(send: Send, isOutage: (error: unknown) => boolean): Promise<void> {
     const load = this.given.loadName
-    const top = 2 ** INDEX_BITS - 1 - probes * (PROBE_IDS + 1)
+    const topOf = (type: Statements['idType']): number =>
+      2 ** indexBitsOf(type) - 1 - probes * (PROBE_IDS + 1)
+    const [top, topId] = [topOf(this.given.keyType), topOf(this.given.idType)]
     probes += 1
     const ids = Array.from(
       { length: PROBE_IDS + 1 },
-      (_, at) => `${load}-${this.given.zones[0]}-${top - at}`,
+      (_, at) => `${load}-${this.given.zones[0]}-${topId - at}`,
     )
     const ask = (
       what: string,
@@ -78,26 +85,25 @@ export class OwnStatements {
 
   #encode(id: string): string {
     const [, load = '', zone = '', index] = /^(\w+)-(.*)-(\d+)$/.exec(id) ?? []
-    const inLoad = this.given.zones.indexOf(zone) * 2 ** INDEX_BITS + Number(index)
-    return asType(this.given.idType, id, numberOf(load, inLoad))
+    const inLoad =
+      this.given.zones.indexOf(zone) * 2 ** indexBitsOf(this.given.idType) + Number(index)
+    return asType(this.given.idType, id, load, inLoad)
   }
 
   /** A value that is no id of this load stays as it is, so that the checker reports it. */
   #decode(value: string, key: string): string {
     const number =
       this.given.idType === 'uuid' ? Number.parseInt(value.slice(0, 8), 16) : Number(value)
-    const zone = this.given.zones[Math.floor(number / 2 ** INDEX_BITS) % 2 ** ZONE_BITS]
-    const id = `${key.split('-')[0]}-${zone}-${number % 2 ** INDEX_BITS}`
+    const indexes = 2 ** indexBitsOf(this.given.idType)
+    const zone = this.given.zones[Math.floor(number / indexes) % 2 ** ZONE_BITS]
+    const id = `${key.split('-')[0]}-${zone}-${number % indexes}`
     return this.#encode(id) === value ? id : value
   }
 }
 
-function numberOf(load: string, inLoad: number): number {
-  return Number.parseInt(load, 16) * 2 ** (ZONE_BITS + INDEX_BITS) + inLoad
-}
-
 /** The UUID has version 1, so that it fits Cassandra's `timeuuid` too. */
-function asType(type: Statements['idType'], text: string, number: number): string {
+function asType(type: Statements['idType'], text: string, load: string, inLoad: number): string {
+  const number = Number.parseInt(load, 16) * 2 ** (ZONE_BITS + indexBitsOf(type)) + inLoad
   const hex = number.toString(16).padStart(15, '0')
   const uuid = `${hex.slice(7)}-${hex.slice(3, 7)}-1${hex.slice(0, 3)}-8000-000000000000`
   return { text, uuid, bigint: String(number), int: String(number % 2 ** 31) }[type ?? 'text']

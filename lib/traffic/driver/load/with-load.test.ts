@@ -186,3 +186,23 @@ test('a write that hangs is not acknowledged', async () => {
   const { client } = await open({ write: () => Promise.withResolvers<number>().promise }, 50)
   expect(await client.run(INSERT)).toEqual({ outcome: 'fail', error: 'no answer in time' })
 })
+
+test.for([
+  [1, 12],
+  [1.5, 18],
+] as const)('a client that carries %d zones has %i writes under way', async ([zones, most]) => {
+  let started = 0
+  const gate = Promise.withResolvers<void>()
+  const { client } = await open({
+    async write(tools) {
+      const id = await write(tools)
+      started += 1
+      return gate.promise.then(() => id)
+    },
+  })
+  client.zonesCarried = zones
+  const answers = Promise.all(Array.from({ length: 30 }, () => client.run(INSERT)))
+  await expect.poll(() => started).toBe(most)
+  gate.resolve()
+  await answers
+})

@@ -6,7 +6,8 @@ import { cause } from '../../../../lib/faults/active-fault.ts'
 import type { FaultContext } from '../../../../lib/faults/fault.ts'
 import { FAULTS } from '../../../../lib/faults/index.ts'
 import type { Zone } from '../../../../lib/base/model/target.ts'
-import { availabilitySchedules } from '../../../../lib/traffic/workloads/availability.ts'
+import { ordersOf } from '../../../../lib/traffic/workloads/agenda.ts'
+import { planOf } from '../../../../lib/traffic/workloads/testing/listed.ts'
 import type { ScenarioControl } from '../../../../lib/runner/worker/conduct.ts'
 import { faultContextOf } from '../../../../lib/runner/scenario/fault-context.ts'
 import { nodesOf } from '../../../benches/probe-zones.ts'
@@ -78,14 +79,15 @@ async function useClients({ run }: ScenarioControl, context: FaultContext): Prom
     zones: run.target.zones,
     runNowNs: () => Math.round(performance.now() * 1e6),
   })
-  const schedules = availabilitySchedules({
+  const plan = planOf({
+    workload: 'availability',
     seed: 'calls',
     clients: fleet.agents.map(({ zone }) => ({ process: zone, zone })),
     durationMs: 1000,
     ratePerSecond: 1,
   })
   await fleet.load(
-    schedules,
+    ordersOf(plan),
     cassandraAccess('nobody.default.svc.cluster.local', 9042, {
       datacenter: 'none',
       consistency: 'QUORUM',

@@ -13,7 +13,8 @@ import type {
   TrialPlan,
   TrialRecord,
 } from '../../../../verdict/trial/record.ts'
-import { finalSweepReads, sweepSchedules } from '../../../../traffic/workloads/sweep.ts'
+import { finalReads } from '../../../../traffic/workloads/last-reads.ts'
+import { listed } from '../../../../traffic/workloads/testing/listed.ts'
 import type { TrialWorld } from '../run-trial.ts'
 import { TrialHistory } from '../../../../verdict/trial/trial-history.ts'
 
@@ -56,8 +57,10 @@ const LOAD = {
   ratePerSecond: 20,
   latestShare: 0.5,
   sets: 48,
-}
-const SCHEDULED = inOrder(sweepSchedules(LOAD))
+  workload: 'sweep',
+  name: 'set',
+} as const
+const SCHEDULED = inOrder(listed(LOAD))
 
 /**
  * Runs the real schedules against a model, on a virtual clock.
@@ -116,7 +119,7 @@ export function modelWorld(
   const readEverything = (): Promise<void> => {
     round += 1
     const last = { ...LOAD, untilMs: now * 1000, startMs: now * 1000 + 2000, firstIndex: 1e6 }
-    for (const read of inOrder(finalSweepReads(last))) send(read)
+    for (const read of inOrder(finalReads(LOAD, last.untilMs, last))) send(read)
     return Promise.resolve()
   }
   return {

@@ -1,0 +1,142 @@
+import { z } from 'zod'
+import {
+  type Client,
+  clientSchema,
+  type PlannedOperation,
+  plannedOperationSchema,
+  type Schedule,
+} from '../../base/model/operation.ts'
+import { seededRandom } from '../../base/std/random.ts'
+import { drawsAt } from './draws.ts'
+import { type LoadPlan, loadPlanSchema, NS_PER_MS, NS_PER_SECOND } from './load-plan.ts'
+import { WORKLOADS } from './workloads.ts'
+
+/** What a client is given: its part of a load, or a list of operations. */
+export const ordersSchema = z.union([
+  clientSchema.extend({ plan: loadPlanSchema }),
+  clientSchema.extend({
+    operations: z.array(plannedOperationSchema).readonly(),
+    isOneByOne: z.boolean().optional(),
+  }),
+])
+export type Orders = z.infer<typeof ordersSchema>
+
+/** From this slot on, a client shares the slots of these zones with the other clients that are left. */
+export const takeoverSchema = z.object({ fromIndex: z.int(), away: z.array(z.string()).readonly() })
+export type Takeover = z.infer<typeof takeoverSchema> & {
+  /** Set if nobody knows which of those slots it has got. It may then have sent each. */
+  readonly isUnsure?: true
+}
+
+/** A client's operations by their indexes, which lie from `firstIndex` to before `endIndex`. */
+export interface Agenda extends Client {
+  readonly firstIndex: number
+  readonly endIndex: number
+  /** See `Schedule`. */
+  readonly isOneByOne?: boolean
+  /**
+   * Whether the client has to send the operation with this index.
+   *
+   * @param takeovers in their order
+   */
+  has(index: number, takeovers: readonly Takeover[]): boolean
+  dueNs(index: number): number
+  operation(index: number): PlannedOperation
+}
+
+export function agendaOf(orders: Orders): Agenda {
+  return 'plan' in orders ? generated(orders.plan, orders) : listed(orders)
+}
+
+/** The orders of each client of a load. */
+export function ordersOf(plan: LoadPlan): Orders[] {
+  return plan.clients.map((client) => Object.assign({ plan }, client))
+}
+
+/** The number of operations of all clients together. */
+export function slotCount({ clients, ratePerSecond, durationMs }: LoadPlan): number {
+  return Math.ceil((clients.length * ratePerSecond * durationMs * NS_PER_MS) / NS_PER_SECOND)
+}
+
+/** The first index that is due at this time or later; `endIndex` if there is none. */
+export function firstDueAt(agenda: Agenda, dueNs: number): number {
+  let [low, high] = [agenda.firstIndex, agenda.endIndex]
+  while (low < high) {
+    const middle = Math.floor((low + high) / 2)
+    if (agenda.dueNs(middle) >= dueNs) high = middle
+    else low = middle + 1
+  }
+  return low
+}
+
+/** A client's own operations that are due in this time. */
+export function* operationsOf(
+  agenda: Agenda,
+  fromNs = 0,
+  untilNs = Infinity,
+): Generator<PlannedOperation> {
+  const end = firstDueAt(agenda, untilNs)
+  for (let index = firstDueAt(agenda, fromNs); index < end; index += 1)
+    if (agenda.has(index, [])) yield agenda.operation(index)
+}
+
+/**
+ * This is an open loop: each slot has its time, no matter how the earlier operations ended. A slot is the same
+ * operation for whichever client sends it, except that each client writes its own values.
+ */
+function generated(plan: LoadPlan, { process, zone }: Client): Agenda {
+  const { clients, ratePerSecond, workload } = plan
+  const sender = { process, zone }
+  const random = seededRandom(`${plan.seed}/${workload}`)
+  const [ofSlots, ofRuns] = [random.int(2 ** 32), random.int(2 ** 32)]
+  const { length } = clients
+  const dueNs = (index: number): number =>
+    Math.floor((index * NS_PER_SECOND) / (length * ratePerSecond))
+  return {
+    ...sender,
+    firstIndex: 0,
+    endIndex: slotCount(plan),
+    dueNs,
+    has(index, takeovers) {
+      const owner = clients[index % length] ?? sender
+      if (owner.process === process) return true
+      const { away = [], isUnsure } =
+        takeovers.findLast(({ fromIndex }) => fromIndex <= index) ?? {}
+      if (!away.includes(owner.zone)) return false
+      if (isUnsure) return true
+      const left = clients.filter((client) => !away.includes(client.zone))
+      return left[Math.floor(index / length) % left.length]?.process === process
+    },
+    operation(index) {
+      const [turn, step] = [index % length, Math.floor(index / length)]
+      const owner = clients[turn] ?? sender
+      const slot = {
+        index,
+        turn,
+        step,
+        dueNs: dueNs(index),
+        sender,
+        draws: drawsAt(ofSlots, index),
+        drawsOfRun: (run: number) => drawsAt(ofRuns, run * length + turn),
+      }
+      return {
+        index,
+        ...WORKLOADS[workload].operation(plan, slot),
+        ...(owner.process !== process && { forZone: owner.zone }),
+        dueNs: slot.dueNs,
+      }
+    },
+  }
+}
+
+function listed({ process, zone, operations, isOneByOne = false }: Schedule): Agenda {
+  const firstIndex = operations[0]?.index ?? 0
+  const operation = (index: number): PlannedOperation => {
+    const found = operations[index - firstIndex]
+    if (found?.index === index) return found
+    throw new RangeError(`The schedule of ${process} has no operation ${index}.`)
+  }
+  const endIndex = firstIndex + operations.length
+  const dueNs = (index: number): number => operation(index).dueNs
+  return { process, zone, firstIndex, endIndex, isOneByOne, has: () => true, dueNs, operation }
+}
