@@ -138,8 +138,17 @@ test('PostgreSQL', async () => {
   expect(await wrongColumns(client, POSTGRESQL_COLUMNS, ['$1', '$2'])).toEqual([])
 
   const now = "SELECT '2027-01-04 13:47:07.123456+00'::timestamptz AS at"
-  await client.write(async ({ query }) => ({ at: (await query(now))[0].at.toISOString() }))
-  expect(await client.find(({ query }) => query(now))).toMatchObject({ missed: [] })
+  const forms = [(at: Date) => at, (at: Date) => new Date(at), (at: Date) => at.toISOString()]
+  for (const [key, inReceipt] of forms.entries()) {
+    await client.write(async ({ query }) => [inReceipt((await query(now))[0].at)], `${key}`)
+    for (const inAnswer of forms) {
+      const { found, otherRows } = await client.find(
+        async ({ query }) => [inAnswer((await query(now))[0].at)],
+        `${key}`,
+      )
+      expect([found?.length, otherRows]).toEqual([1, undefined])
+    }
+  }
 })
 
 test('Cassandra', async () => {

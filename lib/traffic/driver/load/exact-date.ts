@@ -23,6 +23,9 @@ export class ExactDate extends Date {
   }
 }
 
+/** The copies that a load has made of an `ExactDate`. They say nothing about its further digits. */
+export const copiedDates = new WeakSet<Date>()
+
 const TIME =
   /^(\d{4}-\d\d-\d\d)(?:[T ](\d\d:\d\d)(:\d\d)?(?:\.(\d+))? ?(?:Z|([+-]\d\d):?(\d\d)?)?)?$/
 

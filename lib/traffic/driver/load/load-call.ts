@@ -1,7 +1,7 @@
 import type { LoadChannel, LoadTools, QueryResult, Rows } from '../../../base/model/load.ts'
 import { type Random, seededRandom } from '../../../base/std/random.ts'
 import { checkStatement, consistencyOf, refuseSurplus } from './load-arguments.ts'
-import { withColumnTypes } from './typed-answers.ts'
+import { noteCopiedDates, withColumnTypes } from './typed-answers.ts'
 
 export interface CallOptions {
   readonly seed: string
@@ -29,8 +29,8 @@ export class LoadCall {
   readonly errors: unknown[] = []
   readonly #channel: LoadChannel
   readonly #options: CallOptions
-  /** Set in a call of `find`. */
-  #results: QueryResult[] | undefined
+  readonly #results: QueryResult[] = []
+  #isRead = false
   #sent = 0
   #open = 0
   #isOver = false
@@ -46,7 +46,8 @@ export class LoadCall {
       const result = await body(this.#tools())
       if (this.#open > 0) throw new Error('It returned before its request had ended. Await it.')
       if (this.#sent === 0) throw new Error(OWN_CONNECTION)
-      this.#channel.checkCommitted?.(this.#results !== undefined)
+      this.#channel.checkCommitted?.(this.#isRead)
+      noteCopiedDates(result, this.#results)
       return result
     } finally {
       this.#isOver = true
@@ -55,9 +56,9 @@ export class LoadCall {
 
   /** Like `run`, for `find`. If it returns a list, its values get the types of their columns. */
   async read(body: (tools: LoadTools) => Promise<unknown>): Promise<unknown> {
-    const results: QueryResult[] = (this.#results = [])
+    this.#isRead = true
     const answers = await this.run(body)
-    return Array.isArray(answers) ? withColumnTypes(answers, results) : answers
+    return Array.isArray(answers) ? withColumnTypes(answers, this.#results) : answers
   }
 
   #tools(): LoadTools {
@@ -96,15 +97,15 @@ export class LoadCall {
     checkStatement(statement, parameters)
     refuseSurplus('query(statement, parameters, options)', surplus)
     const consistency = consistencyOf(options, this.#channel.consistencies ?? [])
-    const isRead = this.#results !== undefined
+    const isRead = this.#isRead
     const result = await query(statement, parameters, { isRead, consistency })
     if (isRead && result.hasEarlierRows) {
       throw new TypeError(
         'A statement gave several results with rows, and query() returns only the last one. Send one statement for each, or join them with UNION ALL.',
       )
     }
-    // The team's code may take rows out of its list.
-    this.#results?.push({ ...result, rows: [...result.rows] })
+    // The team's code may change its rows.
+    this.#results.push({ ...result, rows: result.rows.map((row) => Object.assign({}, row)) })
     this.#options.onRows?.(statement, result.rows)
     return result.rows
   }

@@ -1,6 +1,6 @@
 import { isTypedArray } from 'node:util/types'
 import type { Receipt } from '../../../base/model/load.ts'
-import { parseTime } from './exact-date.ts'
+import { copiedDates, parseTime } from './exact-date.ts'
 import { opaqueKindOf, textOf } from './value-text.ts'
 
 /** A team's own field with such a name gets one more `$` in the JSON. */
@@ -31,7 +31,8 @@ function toJson(value: unknown, name: string): unknown {
   if (typeof value === 'bigint') return { $bigint: String(value) }
   if (value === Infinity || value === -Infinity) return { $number: String(value) }
   if (typeof value !== 'object' || value === null) return value
-  if (value instanceof Date) return { $date: textOf(value) }
+  if (value instanceof Date)
+    return { $date: textOf(value), ...(copiedDates.has(value) && { isCopy: true }) }
   if (value instanceof Uint8Array) return { $hex: textOf(value) }
   // The package `long`, which client libraries use, has no `toJSON`.
   if ('__isLong__' in value) return textOf(value)
@@ -49,7 +50,11 @@ export function parseReceipt(text: string): Receipt {
     const fields: Record<string, unknown> = Object(value)
     const { $bigint, $date, $hex, $number } = fields
     if (typeof $bigint === 'string') return BigInt($bigint)
-    if (typeof $date === 'string') return parseTime($date) ?? new Date($date)
+    if (typeof $date === 'string') {
+      const date = parseTime($date) ?? new Date($date)
+      if (fields['isCopy'] === true) copiedDates.add(date)
+      return date
+    }
     if (typeof $hex === 'string') return Buffer.from($hex, 'hex')
     if (typeof $number === 'string') return Number($number)
     if (typeof value !== 'object' || !Object.keys(fields).some((key) => TAG.test(key))) return value

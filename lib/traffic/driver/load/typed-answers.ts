@@ -1,4 +1,5 @@
 import type { ColumnType, QueryResult } from '../../../base/model/load.ts'
+import { copiedDates, ExactDate } from './exact-date.ts'
 import { ColumnValue, hasFields } from './value-text.ts'
 
 /** The objects of a data layer may refer to each other in a circle. */
@@ -27,6 +28,23 @@ export function withColumnTypes(
     return Object.fromEntries(fields)
   }
   return answers.map((answer) => (answer === null ? answer : mark(answer, '', 0)))
+}
+
+/** Adds to `copiedDates` those that `write` or `find` has returned. */
+export function noteCopiedDates(returned: unknown, results: readonly QueryResult[]): void {
+  const read = new Set(results.flatMap(({ rows }) => datesIn(rows)))
+  const exactMs = new Set([...read].filter((date) => date instanceof ExactDate).map(Number))
+  if (exactMs.size === 0) return
+  for (const date of datesIn(returned)) {
+    const isCopy = !read.has(date) && !(date instanceof ExactDate) && exactMs.has(date.getTime())
+    if (isCopy) copiedDates.add(date)
+  }
+}
+
+function datesIn(value: unknown, depth: number = 0): Date[] {
+  if (value instanceof Date) return [value]
+  if (depth === MAX_DEPTH || !hasFields(value)) return []
+  return Object.values(value).flatMap((one) => datesIn(one, depth + 1))
 }
 
 type Columns = Map<string, ColumnType | undefined>

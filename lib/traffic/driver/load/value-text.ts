@@ -1,6 +1,6 @@
 import { inspect } from 'node:util'
 import type { ColumnType } from '../../../base/model/load.ts'
-import { ExactDate, parseTime } from './exact-date.ts'
+import { copiedDates, ExactDate, parseTime } from './exact-date.ts'
 
 /** A value in an answer of `find`, with the type of the column that it has come from. */
 export class ColumnValue {
@@ -55,7 +55,9 @@ export function isSameTime(given: unknown, stored: unknown): boolean {
   if (stored instanceof ExactDate && given === stored.toISOString()) return true
   if (given instanceof ExactDate && stored === given.toISOString()) return true
   const [first, second] = [timeOf(given), timeOf(stored)]
-  return first !== undefined && second !== undefined && textOf(first) === textOf(second)
+  if (first === undefined || second === undefined) return false
+  if (copiedDates.has(first) || copiedDates.has(second)) return first.getTime() === second.getTime()
+  return textOf(first) === textOf(second)
 }
 
 function timeOf(value: unknown): Date | undefined {
