@@ -37,7 +37,7 @@ test('a query has its own consistency, or that of the clients', async () => {
   expect(levels).toEqual(['ALL', undefined])
 })
 
-test.for<[keyof LoadTools | keyof LoadTools['random'], unknown[], string]>([
+test.for<[Exclude<keyof LoadTools, 'random'> | keyof LoadTools['random'], unknown[], string]>([
   ['query', ['x', [], { consistency: 'all' }], '"all" is none of ONE, ALL'],
   ['query', ['x', [], { consistency: 5 }], '5 is none of ONE, ALL'],
   ['query', ['x', [], { pod: { name: 'a' } }], 'no option pod. The clients'],
