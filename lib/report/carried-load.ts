@@ -3,16 +3,15 @@ import type { CarriedLoad, InjectedFault } from '../base/model/fault-numbers.ts'
 import { isUnrecorded } from '../base/model/operation.ts'
 import { formatDuration } from '../base/std/text.ts'
 import { quantilesMs } from '../verdict/checkers/findings.ts'
-import { SLOW_NS } from '../verdict/checkers/outage.ts'
+import { overloadUntil } from '../verdict/checkers/served-rate.ts'
 import type { ServedOperation, ServiceWindow, ZoneOperations } from './zone-service.ts'
 
 /** A shorter time has no rate. */
 const SHORTEST_MS = 1000
-/**
- * Overloaded servers still answer, but most of their answers are slow. A failover gives no answers, and a lost
- * server that still gets requests leaves the others prompt.
- */
-const OVERLOAD = { lastMs: 15_000, served: 0.05, prompt: 0.9, slower: 5, medianMs: 100 } as const
+/** The servers may have been slow all along. An overload that the fault has caused makes them so much slower. */
+const SLOWER = 5
+/** A shorter fault may have had only its failover. */
+const TELLING_MS = 15_000
 
 /** The offered and the served rate during a fault; undefined if the clients have hardly run then. */
 export function carriedLoad(
@@ -32,8 +31,8 @@ export function carriedLoad(
     ['zone', 'nodes'].includes(declarationOf(name)?.breaks ?? ''),
   )
   const overload =
-    takesServers && usual && untilMs - beginMs >= OVERLOAD.lastMs
-      ? overloadOf(dueIn(left, untilMs - OVERLOAD.lastMs, untilMs), usual.p50)
+    takesServers && usual && untilMs - beginMs >= TELLING_MS
+      ? overloadOf(due, untilMs, usual.p50)
       : undefined
   return {
     zones: left.map(({ zone }) => zone),
@@ -46,16 +45,18 @@ export function carriedLoad(
   }
 }
 
-function overloadOf(due: readonly ServedOperation[], usualMs: number): CarriedLoad['overload'] {
-  const served = due.filter(isServed)
-  const prompt = served.filter(({ dueMs, doneMs }) => doneMs - dueMs <= SLOW_NS / 1e6)
-  const medianMs = latenciesOf(due)?.p50 ?? 0
-  const isOverloaded =
-    served.length > OVERLOAD.served * due.length &&
-    prompt.length < OVERLOAD.prompt * due.length &&
-    medianMs > Math.max(OVERLOAD.medianMs, OVERLOAD.slower * usualMs)
-  if (!isOverloaded) return undefined
-  const promptPerSecond = rateOf(prompt, OVERLOAD.lastMs)
+function overloadOf(
+  due: readonly ServedOperation[],
+  untilMs: number,
+  usualMs: number,
+): CarriedLoad['overload'] {
+  const timed = due.map(({ outcome, dueMs, doneMs }) => ({
+    outcome,
+    dueNs: dueMs * 1e6,
+    doneNs: doneMs * 1e6,
+  }))
+  const { promptPerSecond = 0, medianMs = 0 } = overloadUntil(timed, untilMs * 1e6) ?? {}
+  if (medianMs <= SLOWER * usualMs) return undefined
   return { promptPerSecond, medianMs: tenths(medianMs), medianBeforeMs: tenths(usualMs) }
 }
 

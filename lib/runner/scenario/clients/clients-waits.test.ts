@@ -56,3 +56,21 @@ test('no fault follows service that never became steady', async () => {
     "No fault had begun. The clients' most common errors: 1200 × ENOTFOUND.",
   )
 })
+
+test("a database that can't carry the rate before any fault is told the rate that it served", async () => {
+  const waiting = untilSteady(
+    {
+      context: Object.create({}),
+      nowNs: () => 60 * S,
+      recordsSoFar: () =>
+        records.map((one, at) =>
+          record({ ...one, doneNs: one.dueNs + 4 * S, outcome: at % 4 === 0 ? 'info' : 'ok' }),
+        ),
+      phases: () => divideIntoPhases([], [], 60 * S),
+    },
+    { zones: ['a'], of: undefined, limitMs: 10 },
+  )
+  await expect(waiting).rejects.toThrow(
+    /^The database served 15 of 20 operations a second, with a median latency of 4\.0 s\. Service/,
+  )
+})

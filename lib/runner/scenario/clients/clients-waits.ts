@@ -9,6 +9,7 @@ import { agendaOf, operationsOf, type Orders, ordersOf } from '../../../traffic/
 import type { LoadPlan } from '../../../traffic/workloads/load-plan.ts'
 import { commonErrorsIn } from '../../../verdict/checkers/common-errors.ts'
 import { groupsIn, isOf, type OperationGroup } from '../../../verdict/checkers/operation-groups.ts'
+import { overloadUntil } from '../../../verdict/checkers/served-rate.ts'
 import {
   BY_CHANCE,
   hasEnoughAnswers,
@@ -26,6 +27,8 @@ const NEXT_DUE_WITHIN_NS = 15e9
 const ANSWER_NS = 0.25e9
 /** An agent reports every second. Older records say nothing about the present. */
 const REPORTED_WITHIN_NS = 3e9
+/** Later operations may have no record yet because they are slow, so they would flatter the rate. */
+const SETTLED_AFTER_NS = 15e9
 
 /** See `Clients.untilServed`. */
 export async function untilServed(
@@ -119,7 +122,13 @@ export async function untilSteady(
   const text = `Service in ${zones.join(', ')} did not become steady within ${formatDuration(limitMs)}.`
   if (name === 'before') {
     const why = withErrors(`${text} No fault had begun.`, clients, zones, fromNs)
-    throw new InconclusiveError(why, { mayBeLoad: true })
+    const overload = overloadUntil(clients.recordsSoFar(), clients.nowNs() - SETTLED_AFTER_NS)
+    if (!overload) throw new InconclusiveError(why, { mayBeLoad: true })
+    const [offered, served] = [overload.offeredPerSecond, overload.servedPerSecond].map(Math.round)
+    throw new InconclusiveError(
+      `The database served ${served} of ${offered} operations a second, with a median latency of ${formatDuration(overload.medianMs)}. ${why}`,
+      { hint: 'Lower ratePerSecond, or give the servers more CPU.', mayBeLoad: true },
+    )
   }
   clients.context.run.timeline.emit({
     kind: NOTICE,
