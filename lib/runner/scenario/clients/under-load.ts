@@ -1,5 +1,4 @@
 import { z } from 'zod'
-import { lastsUntilHealed } from '../../../base/model/built-in-faults.ts'
 import { givenMs, type OptionsOf } from '../../../base/model/call-options.ts'
 import { AvailabilityError } from '../../../base/model/errors.ts'
 import { timeLimitMs } from '../../worker/assertions/time-limit.ts'
@@ -179,7 +178,7 @@ class Load {
 }
 
 function canBeHeld(faults: readonly FaultRecord[]): boolean {
-  return faults.some(({ name }) => lastsUntilHealed(name))
+  return faults.some((fault) => fault.canBeHeld)
 }
 
 /** The faults whose end the body has left to us. A deletion ends with the next heal. */

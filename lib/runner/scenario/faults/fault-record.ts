@@ -1,5 +1,9 @@
 import type { V1Pod } from '@kubernetes/client-node'
-import { declarationOf, type FaultName } from '../../../base/model/built-in-faults.ts'
+import {
+  declarationOf,
+  type FaultName,
+  lastsUntilHealed,
+} from '../../../base/model/built-in-faults.ts'
 import { isPodReady } from '../../../cluster/kube/pod-state.ts'
 import type { ActiveFault } from '../../../faults/active-fault.ts'
 import { type AnyFault, type FaultPlan, titleOf } from '../../../faults/fault.ts'
@@ -46,6 +50,8 @@ export class FaultRecord {
   seen: Seen | undefined
   /** Who has begun its heal. */
   healer: Healer | undefined
+  /** Set if it has ended with a pod that the scenario has deleted. */
+  hasLostItsPod = false
   /** Set by `underLoad`. */
   holding: Holding | undefined
   readonly #timeline: Timeline
@@ -68,6 +74,11 @@ export class FaultRecord {
   /** The deletion of a pod has no heal, so it stays active. */
   get awaitsHeal(): boolean {
     return this.state === 'active' && declarationOf(this.name).method !== undefined
+  }
+
+  /** Whether it lasts longer if its heal comes later. */
+  get canBeHeld(): boolean {
+    return lastsUntilHealed(this.name) && !this.hasLostItsPod
   }
 
   /** A fault acts until its heal begins, and a deletion until its pod is Ready again. */

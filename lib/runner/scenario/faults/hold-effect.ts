@@ -1,4 +1,3 @@
-import { lastsUntilHealed } from '../../../base/model/built-in-faults.ts'
 import { HOLD_EVIDENCE } from '../../../base/model/scenario.ts'
 import type { ScenarioContext } from '../context.ts'
 import type { FaultRecord, Holding } from './fault-record.ts'
@@ -14,17 +13,17 @@ const REASONS: Readonly<Record<Exclude<Holding, 'held'> | 'outside', string>> = 
 export function tellHoldEffect({ run, control, faultState }: ScenarioContext): void {
   if (run.options.holdMs === undefined || faultState.hasTrial) return
   const seen = faultState.caused.filter((fault) => fault.seen)
-  const lasting = seen.filter(({ name }) => lastsUntilHealed(name))
+  const lasting = seen.filter(({ canBeHeld }) => canBeHeld)
   // A pod that is deleted in a cordoned zone stays away for as long as the cordon lasts.
   const sentences = (lasting.length > 0 ? lasting : seen).flatMap((fault) => whyNotHeld(fault))
   for (const summary of new Set(sentences))
     control.evidence({ check: HOLD_EVIDENCE, verdict: 'true', summary })
 }
 
-function whyNotHeld({ name, title, holding }: FaultRecord): string[] {
+function whyNotHeld({ canBeHeld, title, holding }: FaultRecord): string[] {
   if (holding !== 'held')
     return [`--hold had no effect on ${title}, because ${REASONS[holding ?? 'outside']}.`]
-  return lastsUntilHealed(name)
+  return canBeHeld
     ? []
     : [`--hold can't prolong ${title}, so it only sets how long the clients go on.`]
 }

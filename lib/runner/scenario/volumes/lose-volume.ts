@@ -35,6 +35,8 @@ export async function loseVolume(context: ScenarioContext, pod: PodHandle): Prom
     Promise.resolve({ pod: name, container }),
   )
   const stoodStillAtMs = performance.now()
+  const pause = context.faultState.caused.findLast((fault) => fault.name === pauseProcess.name)
   await discardVolume(pod, { gracePeriodSeconds: GRACE_SECONDS })
+  if (pause) pause.hasLostItsPod = true
   return { stoodStillAtMs }
 }
