@@ -215,6 +215,7 @@ test(
     const { exitCode, output, out } = await run(
       ['mysql/tutorial/services', 'mysql/clients/replica-deleted'],
       { mysql: { ...MYSQL, tls: { ...MYSQL.tls, serverName: 'db.example.com' } } },
+      '--hold=5s',
     )
     expect(output).toContain('2 passed, 0 failed, 0 unknown, 0 skipped')
     expect(exitCode).toBe(0)
