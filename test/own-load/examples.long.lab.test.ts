@@ -132,7 +132,8 @@ async function checkLevels(driver: Driver, access: OperationAccess): Promise<voi
     )
   expect(await visitAt('TWO')).toMatchObject({ outcome: 'info', error: 'unavailableException' })
   expect((await visitAt('all')).error).toContain('is none of ONE, TWO')
-  expect(await visitAt('ONE')).toMatchObject({ outcome: 'ok' })
+  expect((await visitAt('ONE')).error).toContain('can miss a write that is there')
+  expect(await visitAt('ALL')).toMatchObject({ outcome: 'ok' })
   // More than a page of rows comes before the visit.
   const rows = Array.from({ length: 5001 }, (_, at) => `-1,-${at}`)
   await client.send(async ({ query }) => {

@@ -29,11 +29,11 @@ const FLOAT_VECTOR = /\.VectorType\([\w.]+\.FloatType\b/
 /** The levels that may ask fewer replicas than a quorum, and how many. */
 const REPLICAS: Readonly<Record<string, number>> = { ONE: 1, LOCAL_ONE: 1, TWO: 2, THREE: 3 }
 
-/** Each read of `find` decides what is lost, and the verdict knows only the clients' level. */
-export function refuseWeakerRead(level: string, ofClients: string): void {
+/** The verdict knows only the clients' level. After a weaker write, or in a weaker read, a stored row could seem lost. */
+export function refuseWeakerLevel(level: string, ofClients: string): void {
   if ((REPLICAS[level] ?? Infinity) >= (REPLICAS[ofClients] ?? Infinity)) return
   throw new TypeError(
-    `A read at ${level} can miss a write that is there, and the clients' level is ${ofClients}. To test such reads, give the clients the option or setting consistency: '${level}'.`,
+    `With a statement at ${level}, find can miss a write that is there, because the clients' level is ${ofClients}. To test that level, give the clients the option or setting consistency: '${level}'.`,
   )
 }
 

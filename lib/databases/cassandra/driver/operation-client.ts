@@ -12,7 +12,7 @@ import type { CassandraOptions } from './access.ts'
 import { CONSISTENCY_CODE, QUERY_CONSISTENCY_CODE } from './consistency-code.ts'
 import { driverLogin } from './driver-login.ts'
 import { loadSchema } from './load-schema.ts'
-import { queryOfLoad, refuseWeakerRead } from './load-query.ts'
+import { queryOfLoad, refuseWeakerLevel } from './load-query.ts'
 import { openSession } from './query-session.ts'
 import { inspect } from './storage.ts'
 import { bind, type Statements } from '../../../base/model/statements.ts'
@@ -112,8 +112,8 @@ class Operations {
   ): Promise<OperationAnswer> {
     let coordinator: string | undefined
     const query: LoadChannel['query'] = async (statement, parameters, options) => {
-      const { isRead, consistency = this.#level } = options
-      if (isRead) refuseWeakerRead(consistency, this.#level)
+      const { consistency = this.#level } = options
+      refuseWeakerLevel(consistency, this.#level)
       const result = await this.#atLevel(latest, consistency, (level) =>
         queryOfLoad(this.#client, statement, parameters, level),
       )
