@@ -15,7 +15,6 @@ const operationKind = z.enum([
   'read-bank',
   'read-ledger',
 ])
-export type OperationKind = z.infer<typeof operationKind>
 
 /** Moves an amount, or less if the account holds less: no account is overdrawn. */
 const transferSchema = z.object({

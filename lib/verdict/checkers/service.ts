@@ -14,7 +14,7 @@ import { groupsIn, isOf, type OperationGroup } from './operation-groups.ts'
 import { SLOW_NS } from './outage.ts'
 import { judgeDowntime } from './phase-outages.ts'
 import { type Phase, type PhaseName, phasesToCheck } from './phases.ts'
-import { starvedOperations } from './starved.ts'
+import { type Span, starvedOperations, withoutBusyTime } from './starved.ts'
 import { badBeforeFault, BY_CHANCE, isSteadyAt, STEADY_NS } from './steady-service.ts'
 import { judgeLateHarm } from './late-harm.ts'
 
@@ -39,13 +39,15 @@ interface Clock {
   readonly phases: readonly Phase[]
   /** When the hold of `underLoad` ended, if service was not steady then. */
   readonly gaveUpNs?: number | undefined
+  /** When the machine on which the database runs had no CPU time to spare. Only the lab has such times. */
+  readonly hostBusy?: readonly Span[] | undefined
 }
 
 type Result = Judgement<AvailabilityEvidence>
 
 /**
  * Judges a claim about the service in some zones. The verdict is unknown if service was bad before the
- * fault, or if it depends on operations of a client that was lost or starved.
+ * fault, or if it depends on operations of a client that was lost or starved, or on a busy lab.
  */
 export function checkService(
   history: readonly OperationRecord[],
@@ -77,6 +79,13 @@ export function checkService(
       const zones = listOf([...new Set([...starved].map(({ zone }) => zone))])
       doubts.push(
         `Our clients in ${zones} stood still, and the limits were broken only then. The machine was probably short of CPU.`,
+      )
+    } else if (
+      judgeRecords(withoutBusyTime(records, clock.hostBusy ?? []), claim, clock).verdict !== 'false'
+    ) {
+      doubts.push(
+        "The limits were broken only by slow answers while the lab's machine had no CPU time to spare. Lower ratePerSecond, or use more cores.",
+        result.summary,
       )
     }
   }

@@ -17,3 +17,28 @@ export function starvedOperations(history: readonly OperationRecord[]): Set<Oper
   })
   return new Set(starved)
 }
+
+export interface Span {
+  readonly fromNs: number
+  readonly untilNs: number
+}
+
+/**
+ * A history as if the machine had had CPU time to spare: an answer loses the part of its latency in which there was
+ * none. A failed operation stays as it is.
+ */
+export function withoutBusyTime(
+  history: readonly OperationRecord[],
+  busy: readonly Span[],
+): OperationRecord[] {
+  return history.map((one) => {
+    const { outcome, dueNs, doneNs } = one
+    if (outcome !== 'ok') return one
+    const lostNs = busy.reduce(
+      (sum, { fromNs, untilNs }) =>
+        sum + Math.max(0, Math.min(doneNs, untilNs) - Math.max(dueNs, fromNs)),
+      0,
+    )
+    return { ...one, doneNs: doneNs - lostNs }
+  })
+}

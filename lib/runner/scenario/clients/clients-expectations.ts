@@ -275,12 +275,17 @@ export class ClientsExpectations extends Expectations {
     const what = only === '' ? verb : `${verb} (${only})`
     const step = `${what} in ${claim.zones.join(', ')}`
     await this.check([`clients ${what}`, step], AvailabilityError, () => {
-      const { records, clockUncertaintyNs } = this.#clients
+      const { records, clockUncertaintyNs, hostBusy } = this.#clients
       const phases = this.#clients.phases(
         claim.fromHeal ?? ['recovering', 'after'].includes(claim.phase ?? ''),
       )
       const judgement = nameBrokenLimits(claim, given, (one) =>
-        checkService(records, one, { clockUncertaintyNs, phases, gaveUpNs: notes?.gaveUp?.atNs }),
+        checkService(records, one, {
+          clockUncertaintyNs,
+          hostBusy,
+          phases,
+          gaveUpNs: notes?.gaveUp?.atNs,
+        }),
       )
       const examined = judgement.evidence.zones
         .filter((row) => claim.zones.includes(row.zone) && row.phase === provingPhase(claim))

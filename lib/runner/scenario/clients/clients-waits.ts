@@ -27,6 +27,9 @@ const NEXT_DUE_WITHIN_NS = 15e9
 const ANSWER_NS = 0.25e9
 /** An agent reports every second. Older records say nothing about the present. */
 const REPORTED_WITHIN_NS = 3e9
+const LOOK_EVERY_MS = 500
+/** A look reads the whole history. On the lab, it takes its CPU time from the database that it waits for. */
+const PAUSE_PER_LOOK = 10
 /** Later operations may have no record yet because they are slow, so they would flatter the rate. */
 const SETTLED_AFTER_NS = 15e9
 
@@ -113,9 +116,16 @@ export async function untilSteady(
       window,
     )
   }
+  let lookedMs = 0
+  const intervalMs = (): number => Math.max(LOOK_EVERY_MS, PAUSE_PER_LOOK * lookedMs)
   const isSteady = await pollOrLast(
-    { what: 'steady service', budget: 'clientsSteady', budgetMs: limitMs },
-    look,
+    { what: 'steady service', budget: 'clientsSteady', budgetMs: limitMs, intervalMs },
+    () => {
+      const beganMs = performance.now()
+      const answer = look()
+      lookedMs = performance.now() - beganMs
+      return answer
+    },
     (answer) => answer,
   )
   if (isSteady) return true

@@ -23,6 +23,7 @@ import { withOptions } from '../../../base/model/call-options.ts'
 import { CLIENTS_CALLS, type LoadParams, type OptionsFor } from './clients-options.ts'
 import { untilServed, untilSteady } from './clients-waits.ts'
 import type { KeptWrites } from './earlier-writes.ts'
+import { HostWatch } from './host-watch.ts'
 import { sendLastReads } from './last-reads.ts'
 import { tellMissedReceipts } from './missed-receipts.ts'
 import { mapRecords, withLinesOfErrors, withReusedReceiptsMissed } from './own-load-records.ts'
@@ -57,6 +58,7 @@ export class Clients {
   #stoppedAtMs: number | undefined
   #lastReadsAtMs = 0
   #folder: string | undefined
+  #host: HostWatch | undefined
 
   /** Starts agents in every zone and gives them their schedules. No operation is sent yet. */
   static async prepare(
@@ -116,6 +118,7 @@ export class Clients {
 
   async #start(atRunNs?: number): Promise<void> {
     await this.#step('start the clients', () => this.#fleet.start(atRunNs, awayZones(this)))
+    if (this.context.run.target.kind === 'lab') this.#host ??= new HostWatch(() => this.nowNs())
     this.#folder ??= nextHistoryFolder(this.context, this.subject)
     this.context.run.timeline.emit({
       kind: 'clients.started',
@@ -357,6 +360,11 @@ export class Clients {
     return clockUncertaintyNs(this.histories)
   }
 
+  /** @internal */
+  get hostBusy(): CheckedClients['hostBusy'] {
+    return this.#host?.busy
+  }
+
   /** @internal What a trial must know of the clients after `stop()`. */
   get atEnd(): { readonly clockUncertaintyNs: number; readonly lostZones: readonly string[] } {
     const lostZones = this.histories.filter(({ isLost }) => isLost).map(({ zone }) => zone)
@@ -383,6 +391,7 @@ export class Clients {
   /** Keeps the histories also of a scenario that failed before its `stop()`. */
   async #close(): Promise<void> {
     this.#fleet[Symbol.dispose]()
+    this.#host?.[Symbol.dispose]()
     if (!this.#histories && this.#fleet.isStarted) await this.#write(this.#historiesSoFar())
   }
 

@@ -51,7 +51,7 @@ function refuseLateHarm(clients: CheckedClients, notes: LoadNotes): void {
   const { gaveUp, claims } = notes
   if (!gaveUp) return
   const { atNs: gaveUpNs, zones: spared } = gaveUp
-  const { records, clockUncertaintyNs } = clients
+  const { records, clockUncertaintyNs, hostBusy } = clients
   const phases = clients.phases()
   const judged = [
     ...expectedOutages(clients, notes),
@@ -63,7 +63,11 @@ function refuseLateHarm(clients: CheckedClients, notes: LoadNotes): void {
     const load = records.filter((one) => zones.includes(one.zone) && isOf(one, group))
     if (judgeLateHarm(load, phases, gaveUpNs, false).length === 0) return []
     // This tells the database's harm from that of a lost or starved client.
-    return checkService(records, { zones, of: group }, { clockUncertaintyNs, phases, gaveUpNs })
+    return checkService(
+      records,
+      { zones, of: group },
+      { clockUncertaintyNs, hostBusy, phases, gaveUpNs },
+    )
   })
   const told = (wanted: Verdict): string[] =>
     results.flatMap(({ verdict, summary }) => (verdict === wanted ? summary : [])).slice(0, 1)
