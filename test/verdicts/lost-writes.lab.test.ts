@@ -19,5 +19,9 @@ test(
     expect(trial?.loss?.lost).toBeGreaterThan(0)
     // The other zones' writes are safe, so a count near the total would come from wrong reads.
     expect(trial?.loss?.lost).toBeLessThan((trial?.loss?.acknowledged ?? 0) / 2)
+    const [{ load } = {}] = run.results.flatMap(({ numbers = [] }) => numbers)
+    expect(load?.forZones).toEqual([trial?.zone])
+    // Two zones alone would send 40 operations a second.
+    expect(load?.offeredPerSecond).toBeGreaterThan(55)
   },
 )
