@@ -6,7 +6,6 @@ import { ledgerAsSet } from '../../../verdict/checkers/bank.ts'
 import type { Phase } from '../../../verdict/checkers/phases.ts'
 import { TrialHistory } from '../../../verdict/trial/trial-history.ts'
 import { APPLICATION } from '../../../base/model/application.ts'
-import { dataNameOf } from '../../../base/model/data-name.ts'
 import { InconclusiveError } from '../../../base/model/errors.ts'
 import type { GivenReceipt, OperationRecord, Schedule } from '../../../base/model/operation.ts'
 import type { ClientsLoad } from './clients-load.ts'
@@ -16,14 +15,14 @@ import type { ScenarioContext } from '../context.ts'
 import { phasesOf, RECOVERED } from './phases.ts'
 import { phaseEvents } from './phase-events.ts'
 import { tellStaleness } from './tell-staleness.ts'
-import { setUpData, tryOwnLoad } from './set-up-data.ts'
+import { setUpFor } from './set-up-data.ts'
 import { nextHistoryFolder, writeHistories } from './write-histories.ts'
 import { ClientsExpectations } from './clients-expectations.ts'
 import { withOptions } from '../../../base/model/call-options.ts'
 import { CLIENTS_CALLS, type LoadParams, type OptionsFor } from './clients-options.ts'
 import { untilServed, untilSteady } from './clients-waits.ts'
 import type { KeptWrites } from './earlier-writes.ts'
-import { HostWatch } from './host-watch.ts'
+import { watchHost } from './host-watch.ts'
 import { sendLastReads } from './last-reads.ts'
 import { tellMissedReceipts } from './missed-receipts.ts'
 import { mapRecords, withLinesOfErrors, withReusedReceiptsMissed } from './own-load-records.ts'
@@ -52,13 +51,14 @@ export class Clients {
   readonly #bundled: Installed['bundled']
   /** @internal Set by `underLoad`. */
   notes: LoadNotes | undefined
+  /** @internal Set by `start()`. */
+  hostBusy: CheckedClients['hostBusy']
   /** @internal Set by `stop()`. */
   earlierWrites: CheckedClients['earlierWrites']
   #histories: readonly ZoneHistory[] | undefined
   #stoppedAtMs: number | undefined
   #lastReadsAtMs = 0
   #folder: string | undefined
-  #host: HostWatch | undefined
 
   /** Starts agents in every zone and gives them their schedules. No operation is sent yet. */
   static async prepare(
@@ -69,15 +69,11 @@ export class Clients {
     const step = { subject: 'clients', text: 'prepare clients in every zone' }
     return context.run.timeline.span('step', step, async () => {
       const installed = await installClients(context, params, prepared)
-      const { fleet, load, database, bundled } = installed
+      const { fleet, load, database } = installed
       const clients = new Clients(context, installed)
       context.atEnd(() => clients.#close())
       await fleet.load(ordersOf(load.plan), database.access)
-      if (bundled.load !== undefined) await tryOwnLoad(fleet.agents, bundled)
-      else if (prepared.ofApplication)
-        await prepared.ofApplication.setUp(fleet.agents, database.access)
-      else if (prepared.needsSetUp ?? database.access.dataName === dataNameOf(context.run.id))
-        await setUpData(context, fleet.agents, database.access)
+      await setUpFor(context, installed)
       await fleet.passReceipts()
       return clients
     })
@@ -118,7 +114,7 @@ export class Clients {
 
   async #start(atRunNs?: number): Promise<void> {
     await this.#step('start the clients', () => this.#fleet.start(atRunNs, awayZones(this)))
-    if (this.context.run.target.kind === 'lab') this.#host ??= new HostWatch(() => this.nowNs())
+    this.hostBusy ??= watchHost(this)
     this.#folder ??= nextHistoryFolder(this.context, this.subject)
     this.context.run.timeline.emit({
       kind: 'clients.started',
@@ -360,11 +356,6 @@ export class Clients {
     return clockUncertaintyNs(this.histories)
   }
 
-  /** @internal */
-  get hostBusy(): CheckedClients['hostBusy'] {
-    return this.#host?.busy
-  }
-
   /** @internal What a trial must know of the clients after `stop()`. */
   get atEnd(): { readonly clockUncertaintyNs: number; readonly lostZones: readonly string[] } {
     const lostZones = this.histories.filter(({ isLost }) => isLost).map(({ zone }) => zone)
@@ -391,7 +382,6 @@ export class Clients {
   /** Keeps the histories also of a scenario that failed before its `stop()`. */
   async #close(): Promise<void> {
     this.#fleet[Symbol.dispose]()
-    this.#host?.[Symbol.dispose]()
     if (!this.#histories && this.#fleet.isStarted) await this.#write(this.#historiesSoFar())
   }
 

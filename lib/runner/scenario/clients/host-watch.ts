@@ -1,5 +1,6 @@
 import { cpus } from 'node:os'
 import type { Span } from '../../../verdict/checkers/starved.ts'
+import type { CheckedClients } from './checked-clients.ts'
 
 const EVERY_MS = 2000
 /** Above this share, work waits for a core so often that its latency says little about the database. */
@@ -9,6 +10,17 @@ interface Sample {
   readonly atNs: number
   readonly idleMs: number
   readonly allMs: number
+}
+
+/** @returns a list that grows until the scenario ends; undefined unless the database runs on this machine */
+export function watchHost(
+  clients: Pick<CheckedClients, 'context' | 'nowNs'>,
+): readonly Span[] | undefined {
+  const { context } = clients
+  if (context.run.target.kind !== 'lab') return undefined
+  const watch = new HostWatch(() => clients.nowNs())
+  context.atEnd(async () => watch[Symbol.dispose]())
+  return watch.busy
 }
 
 /** Notes when the lab's machine has no CPU time to spare. Its servers and clients all share that. */

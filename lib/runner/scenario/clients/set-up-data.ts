@@ -4,18 +4,32 @@ import type { SetUpAnswer } from '../../../traffic/agent/protocol.ts'
 import type { RemoteAgent } from '../../../traffic/agent/remote/remote-agent.ts'
 import { AgentUnreachable } from '../../../traffic/agent/remote/transport.ts'
 import { accessInZone, type OperationAccess } from '../../../traffic/driver/client/access.ts'
+import { dataNameOf } from '../../../base/model/data-name.ts'
 import { InconclusiveError, PreflightError } from '../../../base/model/errors.ts'
 import { pollOrLast } from '../../../base/std/poll.ts'
 import type { ScenarioContext } from '../context.ts'
+import type { Installed } from './install-clients.ts'
 import { setupOf } from '../deployment/read-setup.ts'
 import { recordTestData } from '../test-data/record.ts'
+
+/** Tries a team's load, or else makes the test data unless it is there. */
+export async function setUpFor(
+  context: ScenarioContext,
+  { fleet: { agents }, database, bundled }: Installed,
+): Promise<void> {
+  const { access, ofApplication, needsSetUp } = database
+  if (bundled.load !== undefined) await tryOwnLoad(agents, bundled)
+  else if (ofApplication) await ofApplication.setUp(agents, access)
+  else if (needsSetUp ?? access.dataName === dataNameOf(context.run.id))
+    await setUpData(context, agents, access)
+}
 
 /**
  * Puts the test data into the journal, and lets the first client's driver make it.
  *
  * @throws InconclusiveError with the driver's last error
  */
-export async function setUpData(
+async function setUpData(
   context: ScenarioContext,
   [agent]: readonly RemoteAgent[],
   access: OperationAccess,
