@@ -44,6 +44,7 @@ export const NOT_IN_CI: Readonly<Record<string, number>> = {
   'test/runs/cluster-access.lab.test.ts': 50,
   'test/runs/large-cluster.lab.test.ts': 60,
   'test/runs/stopped.lab.test.ts': 130,
+  'test/under-load/busy.lab.test.ts': 230,
   'tools/package.lab.test.ts': 220,
 }
 
@@ -118,7 +119,6 @@ export const SECONDS: Readonly<Record<string, number>> = {
   'test/own-load/sql.long.lab.test.ts': 85,
   'test/own-load/transactions.long.lab.test.ts': 30,
   'test/own-load/values.long.lab.test.ts': 50,
-  'test/under-load/busy.long.lab.test.ts': 230,
   'test/under-load/reused-ids.long.lab.test.ts': 180,
   'test/under-load/weak-passes.long.lab.test.ts': 1020,
   'test/signals/signals.long.lab.test.ts': 900,
