@@ -13,6 +13,7 @@ import { MARKUP, redResult, redSummary } from './testing/red-night.ts'
 const FILE = 'history/mysql-slo-writes/lost-receipts.csv'
 const lost = (id: number, more: Partial<MissedReceipt> = {}): MissedReceipt => ({
   fields: { id: `${id}`, 'a|b': `ref-${id}` },
+  receipt: `{"id":${id}}`,
   acknowledgedAt: new Date(Date.UTC(2027, 0, 4, 13, 47, 7, id)).toISOString(),
   zone: 'us-east-1a',
   state: 'missing',
@@ -45,8 +46,8 @@ test('the file has every receipt, the lost ones first and by their time', async 
   expect(missedReceipts).toMatchObject({ lost: 303, altered: 1, file: FILE, first: { length: 10 } })
   expect(lines).toHaveLength(305)
   expect(lines.slice(0, 2)).toEqual([
-    '\uFEFF"id","a|b","acknowledged","zone","state","row found","differences"',
-    '1,"ref-1","2027-01-04T13:47:07.001Z","us-east-1a","missing","{ id: 1 }","ref is ""b"", not ""a"""',
+    '\uFEFF"id","a|b","acknowledged at","client zone","write state","row found","its differences","receipt as JSON"',
+    '1,"ref-1","2027-01-04T13:47:07.001Z","us-east-1a","missing","{ id: 1 }","ref is ""b"", not ""a""","{""id"":1}"',
   ])
   expect(lines[3]).toMatch(/^"'=1\+1",/)
   expect(lines.at(-1)).toContain('"altered"')
@@ -61,13 +62,13 @@ test.for(['fail', 'pass'] as const)('each report of a %s has the table', async (
   const { missedReceipts } = await keep()
   const { terminal, markdown, html } = reportsOf({ outcome, missedReceipts })
   expect(terminal).toMatch(
-    /The first 10 of 303 lost and 1 altered writes:\n +id +a\|b +acknowledged \(UTC\) +zone/,
+    /The first 10 of 303 lost and 1 altered writes:\n +acknowledged \(UTC\) +zone +id +a\|b/,
   )
-  expect(terminal).toMatch(/1 +ref-1 +13:47:07\.001 +us-east-1a +another row: ref is "b", not "a"/)
+  expect(terminal).toMatch(/13:47:07\.001 +us-east-1a +1 +ref-1 +another row: ref is "b", not "a"/)
   expect(terminal).toContain(`/run/${FILE}`)
-  expect(markdown).toContain(String.raw`| id | a\|b | acknowledged (UTC) | zone | what find saw |`)
+  expect(markdown).toContain(String.raw`| acknowledged (UTC) | zone | id | a\|b | what find saw |`)
   expect(markdown).toContain(
-    '| 2 | ref-2 | 13:47:07.002 | us-east-1a | a later write got this receipt |',
+    '| 13:47:07.002 | us-east-1a | 2 | ref-2 | a later write got this receipt |',
   )
   expect(html).toContain(`<a href="./${FILE}">`)
   expect(html.indexOf('ref-1')).toBeLessThan(html.indexOf('<h2>Scenarios'))
@@ -95,4 +96,14 @@ test.for([
     'of 1,200 reads missed an acknowledged write. The oldest such write was 42 s old, and db-1'
   for (const text of Object.values(reportsOf({ outcome: 'pass', evidence })))
     expect(text.includes(sentence)).toBe(isTold)
+})
+
+test('a limit that was broken before the fault is not put down to it', () => {
+  const evidence = redResult.evidence.map((one) =>
+    Object.assign({}, one, {
+      measures: one.measures?.map((all) => Object.assign({}, all, { phase: 'before' })),
+    }),
+  )
+  expect(reportsOf({}).terminal).toContain('writes: With ')
+  expect(reportsOf({ evidence }).terminal).toContain('writes: Writes stopped')
 })

@@ -12,6 +12,15 @@ import { otherRunOf } from './parts.ts'
 /** So many are in a result, and in each report. */
 const SHOWN = 10
 const CELL_COLUMNS = 100
+/** Those of the file that follow the team's fields. Each has a space, which no usual field has. */
+const OWN_COLUMNS = [
+  'acknowledged at',
+  'client zone',
+  'write state',
+  'row found',
+  'its differences',
+  'receipt as JSON',
+]
 
 /** The table with which the report of a loss begins. */
 export interface ReceiptsView {
@@ -43,12 +52,12 @@ export async function keepMissedReceipts(
   const kept = { lost: all.length - altered, altered, first: all.slice(0, SHOWN) }
   const file = `history/${slug(scenario)}/lost-receipts.csv`
   const names = namesOf(all)
-  const rows = all.map(({ fields, acknowledgedAt, zone, state, found }) =>
+  const rows = all.map(({ fields, receipt, acknowledgedAt, zone, state, found }) =>
     names
       .map((name) => cellOf(fields, name))
-      .concat(acknowledgedAt, zone, state, found?.row ?? '', found?.differences ?? ''),
+      .concat(acknowledgedAt, zone, state, found?.row ?? '', found?.differences ?? '', receipt),
   )
-  const head = [...names, 'acknowledged', 'zone', 'state', 'row found', 'differences']
+  const head = [...names, ...OWN_COLUMNS]
   try {
     await mkdir(dirname(join(dir, file)), { recursive: true })
     await writeFileAtomic(join(dir, file), toCsv([head, ...rows]))
@@ -66,16 +75,17 @@ export function receiptsView(
   if (!missedReceipts) return undefined
   const { first, file } = missedReceipts
   const names = namesOf(first)
-  const hasNotes = first.some((one) => noteOf(one) !== '')
+  const hasNotes = first.some(({ state, found }) => state !== 'missing' || found)
   const other = otherRunOf(summary, id)
   return {
-    columns: [...names, 'acknowledged (UTC)', 'zone', ...(hasNotes ? ['what find saw'] : [])].map(
+    columns: ['acknowledged (UTC)', 'zone', ...names, ...(hasNotes ? ['what find saw'] : [])].map(
       (name) => cutLine(name, CELL_COLUMNS),
     ),
     rows: first.map((one) =>
-      names
-        .map((name) => cutLine(cellOf(one.fields, name), CELL_COLUMNS))
-        .concat(one.acknowledgedAt.slice(11, -1), one.zone, hasNotes ? noteOf(one) : []),
+      [one.acknowledgedAt.slice(11, -1), one.zone].concat(
+        names.map((name) => cutLine(cellOf(one.fields, name), CELL_COLUMNS)),
+        hasNotes ? noteOf(one) : [],
+      ),
     ),
     title: titleOf(missedReceipts),
     file: file && (other ? `../${other.runId}/${file}` : file),
@@ -93,7 +103,7 @@ function titleOf({ lost, altered, first }: MissedReceipts): string {
 
 function noteOf({ state, found }: MissedReceipt): string {
   if (state === 'reused') return 'a later write got this receipt'
-  if (!found) return ''
+  if (!found) return 'no row'
   const what = state === 'altered' ? 'an altered row' : 'another row'
   return cutLine(`${what}: ${found.differences}`, 2 * CELL_COLUMNS)
 }

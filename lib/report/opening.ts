@@ -100,7 +100,10 @@ function underFaults(
   check: Evidence | undefined,
 ): string {
   const { numbers = [] } = result
-  const measure = check?.measures?.find(({ holds }) => holds === false)
+  const broken = check?.measures?.filter(({ holds }) => holds === false) ?? []
+  const [measure] = broken
+  // No fault has caused that.
+  if (measure && broken.every(({ phase }) => phase === 'before')) return sentence
   const isDuring =
     measure?.phase === undefined
       ? check && whenOf(result, check) === 'during the fault'

@@ -23,7 +23,8 @@ async function saved(code: string): Promise<string> {
 /** The manual's load that has this text. */
 async function recipe(text: string): Promise<string> {
   const page = await readFile(ownFile('docs/scenarios/own-load.md'), 'utf8')
-  return saved(page.split(/```(?:ts)?/).find((block) => block.includes(text)) ?? '')
+  const code = page.split(/```(?:ts)?/).find((block) => block.includes(text)) ?? ''
+  return saved(code.replace(/^import .*/m, ''))
 }
 
 const nothing = async (): Promise<void> => undefined

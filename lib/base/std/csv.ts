@@ -1,5 +1,8 @@
-/** A spreadsheet shows these numbers as they are. It would round a longer one, and drop a leading zero. */
-const SAFE_NUMBER = /^-?(0|[1-9]\d{0,14})(\.\d+)?$/
+const PLAIN_NUMBER = /^-?(0|[1-9]\d*)(\.\d+)?$/
+/** A spreadsheet rounds a number with more digits. */
+const MOST_DIGITS = 15
+/** It would read these as other numbers, or drop their apostrophe. */
+const CHANGED = /^('|[\d.]+(e[+-]?\d+)?$)/i
 /** Where a formula could begin. In some countries, a semicolon ends a cell. */
 const BEFORE_FORMULA = /(?<=^|[;\t\r\n])(?=[\s"]*[=+\-@])/g
 
@@ -12,7 +15,7 @@ export function toCsv(rows: readonly (readonly string[])[]): string {
 }
 
 function csvCell(text: string): string {
-  if (SAFE_NUMBER.test(text)) return text
-  const safe = /^\d+$/.test(text) ? `'${text}` : text.replaceAll(BEFORE_FORMULA, "'")
+  if (PLAIN_NUMBER.test(text) && text.replaceAll(/\D/g, '').length <= MOST_DIGITS) return text
+  const safe = CHANGED.test(text) ? `'${text}` : text.replaceAll(BEFORE_FORMULA, "'")
   return `"${safe.replaceAll('"', '""')}"`
 }

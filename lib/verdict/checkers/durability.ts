@@ -10,7 +10,7 @@ import {
   quantilesMs,
 } from './findings.ts'
 import { commonErrorsIn } from './common-errors.ts'
-import { alteredSentences, type MissedWrite, missedWrites } from './missed-receipts.ts'
+import { alteredSentences, isQuotable, type MissedWrite, missedWrites } from './missed-receipts.ts'
 import { collectSets, type Fate, fateOf, type SetReads } from './set-elements.ts'
 
 export interface DurabilityOptions {
@@ -159,6 +159,7 @@ export function checkDurability(
       ? []
       : findingsOf(fates.stale, `Stale reads missed ${ids(fates.stale.length)}`, tell.stale)),
   ]
+  const errors = commonErrorsIn([...unread.values()].flatMap(({ failedAtEnd }) => failedAtEnd))
   const unknown = [
     ...(acknowledged < minAcknowledged
       ? [
@@ -166,9 +167,11 @@ export function checkDurability(
         ]
       : []),
     ...(reads === 0 ? ['No read of the written ids was answered, so a loss would not show.'] : []),
+    ...(errors.length === 0
+      ? []
+      : ['Some of the last reads failed, so a loss may not show.', ...errors]),
     ...(reads === 0 ? [] : neverRead.slice(0, 1).map(tell.neverRead(neverRead.length))),
     ...(neverRead.length > 0 || unread.size === 0 ? [] : [tell.unread([...unread.keys()])]),
-    ...commonErrorsIn([...unread.values()].flatMap(({ failedAtEnd }) => failedAtEnd)),
     ...alteredSentences(missed),
     ...ambiguous.slice(0, 1).map(tell.ambiguous),
     ...(Number.isFinite(clockUncertaintyNs)
@@ -203,7 +206,8 @@ function withReceipts(
 ): Finding {
   if (!first?.isLost) return finding
   const { receipt, zone, doneNs } = first.write
-  const more = `The first has the receipt ${receipt}, and was acknowledged in ${zone} ${momentText(doneNs, faultNs)}.`
+  const quoted = isQuotable(receipt) ? ` has the receipt ${receipt}, and` : ''
+  const more = `The first${quoted} was acknowledged in ${zone} ${momentText(doneNs, faultNs)}.`
   return { ...finding, more }
 }
 

@@ -2,6 +2,8 @@ import type { OperationRecord, OtherRow } from '../../base/model/operation.ts'
 import { differencesText } from '../../base/wording/other-row-text.ts'
 import { otherRowsIn } from './receipts.ts'
 
+const QUOTED_CHARACTERS = 100
+
 /** An acknowledged write of a team's load whose receipt `find` did not return. */
 export interface MissedWrite {
   readonly write: OperationRecord
@@ -44,4 +46,9 @@ export function alteredSentences(missed: readonly MissedWrite[]): string[] {
       `In the first, ${differencesText(first)}. ` +
       "That is no loss, but another write's row could look the same. Put the values into the receipt as they are stored.",
   ]
+}
+
+/** Whether a sentence can quote a receipt. A long one, or one with tagged values, reads better in the table. */
+export function isQuotable(receipt = ''): boolean {
+  return receipt.length <= QUOTED_CHARACTERS && !receipt.includes('{"$')
 }

@@ -152,7 +152,9 @@ test('the errors of the last reads are told', () => {
   const error = 'your find threw "order 7 not found" at strict.load.ts:6'
   const failed = record({ kind: 'read-set', sentNs: 9, doneNs: 10, outcome: 'info', error })
   const answered = { ...read(9, [], [], 'other'), process: 'b' }
-  expect(check(X, failed, answered).summary).toContain(`1 × ${error}.`)
+  expect(check(X, failed, answered).summary).toContain(
+    `may not show. The clients' most common errors: 1 × ${error}.`,
+  )
   expect(check(X, failed, { ...read(9, ['x']), process: 'b' }).verdict).toBe('true')
 })
 
@@ -161,3 +163,11 @@ test('a pass says how many writes shared a receipt', () => {
   expect(check(X, twin, read(9, ['x', 'y'])).summary).toMatch(/^All 2 .* 1 got the same receipt/)
   expect(check(X, read(9, ['x'])).summary).toMatch(/1 reads\.$/)
 })
+
+test.for([`"${'x'.repeat(100)}"`, '{"at":{"$date":"2027"}}'])(
+  '%s is left to the table',
+  (receipt) => {
+    const { summary } = check(write(0, 'x', receipt), read(9, [], ['x']))
+    expect(summary).toMatch(/^1 of 1 acknowledged writes was lost\. The first was acknowledged in/)
+  },
+)

@@ -3,7 +3,7 @@ import { expect, test } from 'vitest'
 import type { OperationRecord } from '../../base/model/operation.ts'
 import { seededRandom } from '../../base/std/random.ts'
 import { quantilesMs } from './findings.ts'
-import { checkStaleness } from './staleness.ts'
+import { checkFreshness, checkStaleness } from './staleness.ts'
 import { digits, found, record, Tally } from './testing/records.ts'
 
 const NO_DOUBT = { clockUncertaintyNs: 0 }
@@ -36,6 +36,7 @@ test('a read that misses an id which shows later is as old as that id, between t
       server: 'server 101',
       reads: 1,
       behind: 1,
+      oldestSentMs: 130,
       atLeastMs: { p50: 100, p95: 100, p99: 100, max: 100 },
       atMostMs: { p50: 120, p95: 120, p99: 120, max: 120 },
     },
@@ -193,4 +194,15 @@ test('the truth lies between the bounds, in 5,000 histories of a replica that la
   )
   expect(met.of('behind')).toBeGreaterThan(1000)
   expect(met.of('not behind')).toBeGreaterThan(100)
+})
+
+test.for([
+  [9e9, 'before'],
+  [7e9, undefined],
+] as const)('with a fault at %d, a stale read at 8 s has the phase %s', ([faultNs, phase]) => {
+  const stale = record({ kind: 'read-set', sentNs: 8e9, doneNs: 8.1e9 })
+  const fresh = { ...stale, sentNs: 20e9, doneNs: 21e9, found: found('a') }
+  const history = [insert('a', 0, 10e6), stale, fresh]
+  const { verdict, measures } = checkFreshness(history, { ...NO_DOUBT, maxAgeMs: 1000, faultNs })
+  expect([verdict, measures[0]?.phase]).toEqual(['false', phase])
 })

@@ -21,6 +21,8 @@ export type ServerStaleness = {
   /** By how much the reads were behind, certainly and possibly; the truth lies between the two. */
   readonly atLeastMs: Quantiles
   readonly atMostMs: Quantiles
+  /** When the read was sent that was furthest behind, since the clients' start. */
+  readonly oldestSentMs: number
 }
 
 export type StalenessEvidence = {
@@ -78,6 +80,7 @@ function measure(zone: string, ofZone: readonly Age[]): ServerStaleness[] {
     behind: ages.filter(({ atLeastNs }) => atLeastNs > 0).length,
     atLeastMs: quantilesMs(ages.map(({ atLeastNs }) => atLeastNs)),
     atMostMs: quantilesMs(ages.map(({ atMostNs }) => atMostNs)),
+    oldestSentMs: ages.reduce((a, b) => (b.atLeastNs > a.atLeastNs ? b : a)).read.sentNs / 1e6,
   }))
 }
 
@@ -172,20 +175,27 @@ export function stalenessMeasures(servers: readonly ServerStaleness[]): Measure[
   }))
 }
 
+interface FreshnessOptions extends StalenessOptions {
+  readonly maxAgeMs: number
+  /** When the first fault began. */
+  readonly faultNs?: number | undefined
+}
+
 /**
  * Whether no read missed a write that had been acknowledged more than this long before the read was sent.
  * Only the lower bound counts, because a write that is still under way need not show.
  */
 export function checkFreshness(
   history: Iterable<OperationRecord>,
-  { maxAgeMs, ...options }: StalenessOptions & { readonly maxAgeMs: number },
+  { maxAgeMs, faultNs = 0, ...options }: FreshnessOptions,
 ): Judgement<StalenessEvidence> & { readonly measures: Measure[]; readonly reads: number } {
   const measured = checkStaleness(history, options)
   const { servers } = measured.evidence
   const limit = formatDuration(maxAgeMs)
-  const measures = servers.map(({ server, zone, atLeastMs }): Measure => ({
+  const measures = servers.map(({ server, zone, atLeastMs, oldestSentMs }): Measure => ({
     of: `${server}, read from ${zone}`,
     what: 'age of the oldest read',
+    ...(oldestSentMs * 1e6 < faultNs && { phase: 'before' }),
     value: formatDuration(atLeastMs.max),
     limit: `at most ${limit}`,
     holds: atLeastMs.max <= maxAgeMs,

@@ -1,7 +1,12 @@
 import { checkDurability } from '../checkers/durability.ts'
 import type { MissingWrites } from '../checkers/missing-writes.ts'
 import { commonErrorsIn } from '../checkers/common-errors.ts'
-import { alteredSentences, type MissedWrite, missedWrites } from '../checkers/missed-receipts.ts'
+import {
+  alteredSentences,
+  isQuotable,
+  type MissedWrite,
+  missedWrites,
+} from '../checkers/missed-receipts.ts'
 import { checkOnePrimary } from '../checkers/one-primary.ts'
 import type { ZoneTrial } from '../../base/model/zone-trial.ts'
 import { formatDuration } from '../../base/std/text.ts'
@@ -186,7 +191,7 @@ function areOfOneMoment(unsought: readonly OperationRecord[]): boolean {
 
 function receiptsText(lost: readonly OperationRecord[]): string {
   const first = receiptsIn(lost.toSorted((a, b) => a.doneNs - b.doneNs).slice(0, 3))
-  if (first.length === 0) return ''
+  if (first.length === 0 || !first.every(({ receipt }) => isQuotable(receipt))) return ''
   return ` The receipts begin with ${listOf(first.map(({ receipt }) => receipt))}.`
 }
 

@@ -27,6 +27,7 @@ import { toBeOnEveryReplica } from './clients-replicas.ts'
 import { claimsOf, nameBrokenLimits, REFUSED_MAX_RATIO } from './clients-limits.ts'
 import { judgeBank, judgeDurability, judgeEarlierWrites, measuredLoss } from './measured-loss.ts'
 import {
+  faultBeginNs,
   needsProof,
   type Phase,
   type PhaseName,
@@ -45,8 +46,11 @@ import { sparedZones } from './spared-zones.ts'
 const HISTORIES =
   "Look at what was away at that time, in the picture of report.html. The page also links each zone's operations."
 
-const RECEIPTS =
-  "To confirm the loss, look for these rows with the database's own client. If they are there, your find has missed them."
+const OWN_LOAD_HINTS = {
+  lost: "To confirm the loss, look for these rows with the database's own client. If they are there, your find has missed them.",
+  unknown:
+    'Your find must return the rows that are there, with the values of their receipts. It must leave out the others, and not throw for them.',
+}
 
 type Zones = readonly ZoneLike[]
 
@@ -100,6 +104,7 @@ export class ClientsExpectations extends Expectations {
       const { measures, reads, ...judgement } = checkFreshness(records, {
         clockUncertaintyNs,
         maxAgeMs,
+        faultNs: faultBeginNs(this.#clients.phases()),
       })
       return { ...findingsOf(judgement), measures, examined: reads, ...this.#lookedAt({}) }
     })
@@ -318,11 +323,13 @@ export class ClientsExpectations extends Expectations {
 
   #ofLastReads(judgement: Judgement, isMeasured = false): Findings {
     const own = findingsOf(judgement)
-    const hasTable = own.wrong.length > 0 && this.#clients.records.some(({ receipt }) => receipt)
+    const hasReceipts = this.#clients.records.some(({ receipt }) => receipt)
     const earlier = judgeEarlierWrites(this.#clients, isMeasured)
     return {
       ...own,
-      ...(hasTable && { hint: RECEIPTS }),
+      ...(hasReceipts && {
+        hint: OWN_LOAD_HINTS[judgement.verdict === 'unknown' ? 'unknown' : 'lost'],
+      }),
       wrong: [...own.wrong, ...earlier.wrong],
       unknown: [...(own.unknown ?? []), ...earlier.unknown],
       summary: [own.summary, ...earlier.told].join(' '),

@@ -16,6 +16,7 @@ export function tellMissedReceipts(
     const fields = fieldsOf(parseReceipt(receipt)).map(([name, value]) => [name, cellText(value)])
     return {
       fields: Object.fromEntries(fields),
+      receipt,
       acknowledgedAt: new Date(run.startedAtEpochMs + startedAtMs + doneNs / 1e6).toISOString(),
       zone,
       state: isLost ? (reused ? 'reused' : 'missing') : 'altered',
