@@ -25,12 +25,12 @@ const UUID = /[\da-f-]{36}/
 
 /** @param listed what the database's own client has printed */
 function expectExactLoss(
-  { receipts, lost, summary }: Awaited<ReturnType<typeof through>>,
+  { receipts, lost, missed }: Awaited<ReturnType<typeof through>>,
   listed: string,
 ): void {
   const gone = receipts.filter((receipt) => !listed.includes(UUID.exec(receipt)?.[0] ?? ''))
   expect(lost).toBe(gone.length)
-  expect(gone).toContain(/ has the receipt (\S+), and was/.exec(summary)?.[1])
+  expect(new Set(missed.map(({ write }) => write.receipt))).toEqual(new Set(gone))
 }
 
 test('MySQL: orders outlast a crash, and reused ids hide no loss', async () => {
@@ -120,8 +120,10 @@ test('PostgreSQL: the shop loses orders, bare ids are given twice, and an error 
 /** The only node can serve ONE and ALL, but not TWO. */
 async function checkLevels(driver: Driver, access: OperationAccess): Promise<void> {
   await using client = new LoadClient(driver, access)
-  const visitAt = (consistency: string): Promise<OperationAnswer> =>
-    client.write(async ({ query, random }) => {
+  const options = { ...access.options, consistency: 'ONE' }
+  await using atOne = new LoadClient(driver, { ...access, options })
+  const visitAt = (consistency: string, by = client): Promise<OperationAnswer> =>
+    by.write(async ({ query, random }) => {
       const id = random.uuid()
       await query('INSERT INTO shop.visits (customer, id) VALUES (-1, ?)', [id], { consistency })
       return id
@@ -130,7 +132,10 @@ async function checkLevels(driver: Driver, access: OperationAccess): Promise<voi
     client.find(({ query }) =>
       query('SELECT id FROM shop.visits WHERE customer = -1', [], { consistency }),
     )
-  expect(await visitAt('TWO')).toMatchObject({ outcome: 'info', error: 'unavailableException' })
+  expect(await visitAt('TWO', atOne)).toMatchObject({
+    outcome: 'info',
+    error: 'unavailableException',
+  })
   expect((await visitAt('all')).error).toContain('is none of ONE, TWO')
   expect((await visitAt('ONE')).error).toContain('can miss a write that is there')
   expect(await visitAt('ALL')).toMatchObject({ outcome: 'ok' })
