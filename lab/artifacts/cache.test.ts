@@ -183,11 +183,11 @@ describe('what was built', () => {
     await ensure(recipe(hello), OTHER_KEY)
     const file = join(cache.pathOf('ami', OTHER_KEY), 'file')
     const config = JSON.stringify({ name: 'test', artifacts: { ami: '/other', images: [file] } })
-    const lab = spawn('sleep', [NAP_SECONDS], {
-      env: { ...process.env, ZONEFALL_LAB_CONFIG: config },
-    })
+    const lab = spawn('cat', { env: { ...process.env, ZONEFALL_LAB_CONFIG: config } })
     children.push(lab)
-    await once(lab, 'spawn')
+    // The event `spawn` can come before the kernel shows the new program's environment.
+    lab.stdin.write('running')
+    await once(lab.stdout, 'data')
     expect(await artifactsInUse()).toEqual(expect.arrayContaining(['/other', file]))
     expect(await pruneArtifacts({ cache })).toEqual([])
     await expect(cleanCache(cache)).rejects.toThrow('a running lab uses')
