@@ -4,6 +4,7 @@ import { isUnrecorded } from '../base/model/operation.ts'
 import { formatDuration } from '../base/std/text.ts'
 import { quantilesMs } from '../verdict/checkers/findings.ts'
 import { overloadUntil } from '../verdict/checkers/served-rate.ts'
+import { tenths } from './tenths.ts'
 import type { ServedOperation, ServiceWindow, ZoneOperations } from './zone-service.ts'
 
 /** A shorter time has no rate. */
@@ -93,10 +94,6 @@ function latenciesOf(
 
 function rateOf({ length }: readonly unknown[], ms: number): number {
   return tenths((1000 * length) / ms)
-}
-
-function tenths(value: number): number {
-  return Math.round(value * 10) / 10
 }
 
 /** `2 zones served 59 of 60 operations a second, and the 99th percentile rose from 12 ms to 48 ms.` */

@@ -14,6 +14,7 @@ import { faultStories, type FaultStory, type Moment, type StoryOf } from './faul
 import { injectedFaults, lengthSentences } from './injected-faults.ts'
 import { recoverySentences } from './recovery-text.ts'
 import { recoveryTime } from './recovery-time.ts'
+import { tenths } from './tenths.ts'
 import { zoneMap } from './zone-map.ts'
 import { formatDuration } from '../base/std/text.ts'
 import { downtimeText } from '../base/wording/outage-text.ts'
@@ -163,10 +164,6 @@ function phasesOf(moments: readonly Moment[], fromMs: number): FaultPhase[] {
       evidence: first.evidence + more,
     }
   })
-}
-
-function tenths(ms: number): number {
-  return Math.round(ms * 10) / 10
 }
 
 /** The name of each phase for people. */

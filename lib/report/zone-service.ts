@@ -8,6 +8,7 @@ import {
   type OperationRecord,
 } from '../base/model/operation.ts'
 import type { Hold } from '../base/model/fault-events.ts'
+import { tenths } from './tenths.ts'
 
 /** An operation of a client; times are milliseconds of the run's clock. */
 export interface ServedOperation extends Partial<
@@ -131,7 +132,7 @@ export function zoneService(
     zone,
     due: due.length,
     ...counts,
-    longestGapMs: round(longestGapMs(waiting, fromMs, untilMs)),
+    longestGapMs: tenths(longestGapMs(waiting, fromMs, untilMs)),
     // A zone without any requests had no outage, but it was not served either.
     ...(waiting.length === 0
       ? {}
@@ -142,9 +143,9 @@ export function zoneService(
     ...(steadyAtEnd.length > 0 && { steadyAtEnd }),
     ...(unrecorded > 0 && { unrecorded }),
     ...(totalMs(proven) < totalMs(atMost) && { proven }),
-    ...(p99Ms === undefined ? {} : { p99Ms: round(p99Ms) }),
-    ...(p99BeforeMs === undefined ? {} : { p99BeforeMs: round(p99BeforeMs) }),
-    clockUncertaintyMs: round(clockUncertaintyMs),
+    ...(p99Ms === undefined ? {} : { p99Ms: tenths(p99Ms) }),
+    ...(p99BeforeMs === undefined ? {} : { p99BeforeMs: tenths(p99BeforeMs) }),
+    clockUncertaintyMs: tenths(clockUncertaintyMs),
   }
 }
 
@@ -216,12 +217,12 @@ function recovery(
   const [first] = outages
   if (!longest || !first) return { rtoMs: 0 }
   return {
-    firstFailureMs: round(first.fromMs - injectedMs),
+    firstFailureMs: tenths(first.fromMs - injectedMs),
     ...(longest.servedMs === undefined
       ? {}
       : {
-          rtoMs: round(lengthMs(longest)),
-          servedAgainMs: round(longest.servedMs - injectedMs),
+          rtoMs: tenths(lengthMs(longest)),
+          servedAgainMs: tenths(longest.servedMs - injectedMs),
         }),
   }
 }
@@ -246,8 +247,4 @@ function longestGapMs(
 export function p99(lengthsMs: readonly number[]): number | undefined {
   const sorted = lengthsMs.toSorted((a, b) => a - b)
   return sorted[Math.max(0, Math.ceil(0.99 * sorted.length) - 1)]
-}
-
-function round(ms: number): number {
-  return Math.round(ms * 10) / 10
 }
