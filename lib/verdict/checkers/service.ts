@@ -75,13 +75,15 @@ export function checkService(
     // All operations show when a client stood still, not only those of the claim.
     const starved = starvedOperations(history.filter(({ zone }) => claim.zones.includes(zone)))
     const punctual = records.filter((one) => !starved.has(one))
+    const busy = clock.hostBusy ?? []
     if (judgeRecords(punctual, claim, clock).verdict !== 'false') {
       const zones = listOf([...new Set([...starved].map(({ zone }) => zone))])
       doubts.push(
         `Our clients in ${zones} stood still, and the limits were broken only then. The machine was probably short of CPU.`,
       )
     } else if (
-      judgeRecords(withoutBusyTime(records, clock.hostBusy ?? []), claim, clock).verdict !== 'false'
+      busy.length > 0 &&
+      judgeRecords(withoutBusyTime(records, busy), claim, clock).verdict !== 'false'
     ) {
       doubts.push(
         "The limits were broken only by slow answers while the lab's machine had no CPU time to spare. Lower ratePerSecond, or use more cores.",
