@@ -129,3 +129,17 @@ test("an earlier load's lost receipt keeps its time and zone, and a similar row 
     { isLost: true, write: { receipt: '"y"', zone: 'a', doneNs: 2e6 + 1 } },
   ])
 })
+
+test.for([[['y']], [ALL]])(
+  'the altered rows %j keep each later load from passing',
+  async ([ids]) => {
+    const { records } = trial('first', ALL)
+    const otherRows = ids!.map((value) => ({ value, row: '', differences: [], isAltered: true }))
+    Object.assign(records.at(-1)!, { missed: [], otherRows })
+    const end = deployment()
+    await end(new TrialHistory(records, false, true))
+    const exact = ALL.filter((id) => !ids!.includes(id))
+    const earlier = await end(trial('second', ALL), exact)
+    expect(earlier).toEqual({ count: 3, lost: 0, unread: ids!.length })
+  },
+)

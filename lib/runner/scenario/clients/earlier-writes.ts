@@ -38,6 +38,8 @@ export class KeptWrites {
   readonly #idsBySet = new Map<string, readonly Write[]>()
   /** The sets that are ledgers of banks. */
   readonly #ledgers = new Set<string>()
+  /** The writes whose rows were trimmed or rounded. No read can prove that they are still there. */
+  #altered = 0
 
   /**
    * Looks for the writes of the earlier loads, and then adds those of this one.
@@ -55,13 +57,16 @@ export class KeptWrites {
     const { missing, unreadSets, endsStale } = history.missingAtEnd(zones, stoppedNs)
     if (unreadSets > 0 || endsStale) return undefined
     const earlier =
-      this.#idsBySet.size === 0 ? undefined : await this.#lookFor(read, history, onMissed)
+      this.#idsBySet.size + this.#altered === 0
+        ? undefined
+        : await this.#lookFor(read, history, onMissed)
     const lost = new Set(missing)
-    // The load has reported its altered rows itself.
     const others = otherRowsIn(history.records)
-    const kept = history.acknowledged.filter(
-      (write) => !lost.has(write) && !others.get(write.value ?? '')?.isAltered,
+    const { kept = [], altered = [] } = Object.groupBy(
+      history.acknowledged.filter((write) => !lost.has(write)),
+      ({ value = '' }) => (others.get(value)?.isAltered ? 'altered' : 'kept'),
     )
+    this.#altered += altered.length
     for (const [key, writes] of Map.groupBy(kept, (write) => write.key)) {
       const ids = writes.map((write): Write =>
         write.receipt === undefined
@@ -107,7 +112,11 @@ export class KeptWrites {
         unread.delete(key)
       }
     }
-    return { count, lost: count - countOf(this.#idsBySet), unread: countOf(unread) }
+    return {
+      count: count + this.#altered,
+      lost: count - countOf(this.#idsBySet),
+      unread: countOf(unread) + this.#altered,
+    }
   }
 }
 
