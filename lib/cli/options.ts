@@ -4,6 +4,7 @@ import type { Shard } from '../runner/project/shard.ts'
 import { projectRoot } from '../runner/config/root.ts'
 import { nearest } from '../base/std/nearest.ts'
 import { UNNAMED, LONGEST_HOLD_MS } from '../base/model/choices.ts'
+import { rateSchema } from '../base/model/rate.ts'
 import { durationMs } from '../base/std/duration.ts'
 
 /** The default folder for runs' folders. */
@@ -62,6 +63,13 @@ export function holdTime(value: string): number {
   throw new InvalidArgumentError(
     `It must be at most ${LONGEST_HOLD_MS / 60_000}m, because faults have timers that end them if zonefall dies.`,
   )
+}
+
+/** Parses `--rate`. */
+export function rate(value: string): number {
+  const { data, error } = rateSchema.safeParse(/^\d+$/.test(value) ? Number(value) : value)
+  if (error) throw new InvalidArgumentError(`It ${error.issues[0]?.message}.`)
+  return data
 }
 
 /** Parses an amount of money. */

@@ -220,7 +220,10 @@ function sectionsOf(
     causes: [...causes.values()].map((cause) => withFix(cause.reason, cause)),
     findings: filled([
       { title: 'Also seen', items: plain(seen.filter((text) => !answer.text.includes(text))) },
-      { title: 'Load', items: plain(results.flatMap(loadInTrial)) },
+      {
+        title: 'Load',
+        items: plain([...new Set(results.flatMap(loadInTrial).toReversed())].toReversed()),
+      },
       { title: 'Risks', items: risks.map((risk) => riskItem(risk)) },
     ]),
     background: filled([
@@ -233,8 +236,11 @@ function sectionsOf(
 
 function loadInTrial({ zoneTest, numbers = [] }: ScenarioResult): string[] {
   if (!zoneTest) return []
-  const moved = numbers.flatMap(({ load }) => (load?.forZones.length ? loadSentences(load) : []))
-  return moved.map((text) => `${trialName(zoneTest.trial)}: ${text}`)
+  const moved = numbers.flatMap(({ load }) =>
+    load?.forZones.length || load?.statedRate ? loadSentences(load) : [],
+  )
+  // The sentences after the first are the same for all trials.
+  return moved.map((text, at) => (at === 0 ? `${trialName(zoneTest.trial)}: ${text}` : text))
 }
 
 function seenIn(trial: ZoneTrial): string[] {

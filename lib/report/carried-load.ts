@@ -1,112 +1,53 @@
 import { declarationOf } from '../base/model/built-in-faults.ts'
-import type { CarriedLoad, InjectedFault } from '../base/model/fault-numbers.ts'
-import { isUnrecorded } from '../base/model/operation.ts'
+import type { CarriedLoad } from '../base/model/carried-load.ts'
+import type { InjectedFault } from '../base/model/fault-numbers.ts'
+import { NO_LOAD_FACTS } from '../base/model/rate.ts'
 import { formatDuration } from '../base/std/text.ts'
-import { quantilesMs } from '../verdict/checkers/findings.ts'
-import { overloadUntil } from '../verdict/checkers/served-rate.ts'
-import { tenths } from './tenths.ts'
-import type { ServedOperation, ServiceWindow, ZoneOperations } from './zone-service.ts'
+import { type LoggedOperation, measureLoad } from '../verdict/checkers/carried-load.ts'
+import type { LoadOnRunClock, ServiceWindow, ZoneOperations } from './zone-service.ts'
 
-/** A shorter time has no rate. */
-const SHORTEST_MS = 1000
-/** The servers may have been slow all along. An overload that the fault has caused makes them so much slower. */
-const SLOWER = 5
-/** A shorter fault may have had only its failover. */
-const TELLING_MS = 15_000
-
-/** The offered and the served rate during a fault; undefined if the clients have hardly run then. */
+/** See `measureLoad`. */
 export function carriedLoad(
   clients: readonly ZoneOperations[],
   { fromMs, healMs = Infinity, steadyMs }: ServiceWindow,
   injected: readonly InjectedFault[],
+  { startsAtMs, facts }: LoadOnRunClock = { startsAtMs: 0, facts: NO_LOAD_FACTS },
 ): CarriedLoad | undefined {
-  const taken = dueIn(clients, fromMs, steadyMs).filter(({ forZone }) => forZone !== undefined)
-  const forZones = [...new Set(taken.flatMap(({ forZone }) => forZone ?? []))].toSorted()
-  const left = clients.filter(({ zone }) => !forZones.includes(zone))
-  const [beginMs, endMs] = spanOf(taken.length > 0 ? taken : dueIn(left, fromMs, steadyMs))
-  if (!(endMs - beginMs >= SHORTEST_MS)) return undefined
-  const [before, due] = [dueIn(left, -Infinity, fromMs), dueIn(left, beginMs, endMs)]
-  const [usual, during] = [latenciesOf(before), latenciesOf(due)]
-  const untilMs = Math.min(healMs, endMs)
+  const toNs = (ms: number): number => Math.round((ms - startsAtMs) * 1e6)
+  const history = clients.flatMap(({ zone, operations }) =>
+    operations.map(({ dueMs, doneMs, kind = 'insert', key = '', ...rest }): LoggedOperation =>
+      Object.assign(rest, { zone, kind, key, dueNs: toNs(dueMs), doneNs: toNs(doneMs) }),
+    ),
+  )
   const takesServers = injected.some(({ name }) =>
     ['zone', 'nodes'].includes(declarationOf(name)?.breaks ?? ''),
   )
-  const overload =
-    takesServers && usual && untilMs - beginMs >= TELLING_MS
-      ? overloadOf(due, untilMs, usual.p50)
-      : undefined
-  return {
-    zones: left.map(({ zone }) => zone),
-    forZones,
-    offeredPerSecond: rateOf(due, endMs - beginMs),
-    servedPerSecond: rateOf(due.filter(isServed), endMs - beginMs),
-    ...(during && { p99Ms: tenths(during.p99) }),
-    ...(usual && { p99BeforeMs: tenths(usual.p99) }),
-    ...(overload && { overload }),
-  }
+  const untilNs = toNs(Math.min(healMs, steadyMs))
+  return measureLoad(history, facts, { fromNs: toNs(fromMs), untilNs, takesServers })
 }
 
-function overloadOf(
-  due: readonly ServedOperation[],
-  untilMs: number,
-  usualMs: number,
-): CarriedLoad['overload'] {
-  const timed = due.map(({ outcome, dueMs, doneMs }) => ({
-    outcome,
-    dueNs: dueMs * 1e6,
-    doneNs: doneMs * 1e6,
-  }))
-  const { promptPerSecond = 0, medianMs = 0 } = overloadUntil(timed, untilMs * 1e6) ?? {}
-  if (medianMs <= SLOWER * usualMs) return undefined
-  return { promptPerSecond, medianMs: tenths(medianMs), medianBeforeMs: tenths(usualMs) }
-}
-
-function dueIn(
-  clients: readonly ZoneOperations[],
-  fromMs: number,
-  untilMs: number,
-): ServedOperation[] {
-  return clients.flatMap(({ operations }) =>
-    operations.filter((one) => one.dueMs >= fromMs && one.dueMs < untilMs && !isUnrecorded(one)),
-  )
-}
-
-/** The last reads are no part of the load, so it ends with its last write, if it has any. */
-function spanOf(operations: readonly ServedOperation[]): [fromMs: number, untilMs: number] {
-  const writes = operations.filter(({ kind }) => !kind?.startsWith('read'))
-  const timesMs = (writes.length > 0 ? writes : operations).map(({ dueMs }) => dueMs)
-  return [
-    timesMs.reduce((a, b) => Math.min(a, b), Infinity),
-    timesMs.reduce((a, b) => Math.max(a, b), -Infinity),
-  ]
-}
-
-function isServed({ outcome }: ServedOperation): boolean {
-  return outcome === 'ok'
-}
-
-function latenciesOf(
-  operations: readonly ServedOperation[],
-): ReturnType<typeof quantilesMs> | undefined {
-  const lengthsNs = operations.filter(isServed).map(({ dueMs, doneMs }) => (doneMs - dueMs) * 1e6)
-  return lengthsNs.length === 0 ? undefined : quantilesMs(lengthsNs)
-}
-
-function rateOf({ length }: readonly unknown[], ms: number): number {
-  return tenths((1000 * length) / ms)
-}
+const SHARED_CORES =
+  "Only a cluster can tell whether fewer servers carry this rate, because the lab's zones share their cores, and the servers have no CPU limits that fit into those."
 
 /** `2 zones served 59 of 60 operations a second, and the 99th percentile rose from 12 ms to 48 ms.` */
 export function loadSentences(load: CarriedLoad | undefined): string[] {
   if (!load) return []
-  const { zones, forZones, offeredPerSecond, servedPerSecond, p99Ms, p99BeforeMs } = load
+  const { zones, forZones, offeredPerSecond, servedPerSecond, failoverMs, sharesCores } = load
   const left = `${zones.length} ${zones.length === 1 ? 'zone' : 'zones'}`
+  const when = failoverMs === undefined ? '' : ' outside the downtime'
   const who = forZones.length > 0 ? `With the whole load, ${left}` : 'The database'
-  const served = `${who} served ${rateText(servedPerSecond)} of ${rateText(offeredPerSecond)} operations a second`
-  if (p99Ms === undefined || p99BeforeMs === undefined) return [`${served}.`]
+  const served = `${who} served ${rateText(servedPerSecond)} of ${rateText(offeredPerSecond)} operations a second${when}`
+  return [
+    `${served}${latencyText(load)}.`,
+    ...(sharesCores && !load.overload ? [SHARED_CORES] : []),
+  ]
+}
+
+function latencyText({ p99Ms, p99BeforeMs }: CarriedLoad): string {
+  if (p99Ms === undefined || p99BeforeMs === undefined) return ''
   const [from, to] = [formatDuration(p99BeforeMs), formatDuration(p99Ms)]
   const change = `${p99Ms > p99BeforeMs ? 'rose' : 'fell'} from ${from} to`
-  return [`${served}, and the 99th percentile ${from === to ? 'stayed at' : change} ${to}.`]
+  return `, and the 99th percentile ${from === to ? 'stayed at' : change} ${to}`
 }
 
 export function overloadSentences(load: CarriedLoad | undefined): string[] {

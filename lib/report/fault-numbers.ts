@@ -14,16 +14,17 @@ import { faultStories, type FaultStory, type Moment, type StoryOf } from './faul
 import { injectedFaults, lengthSentences } from './injected-faults.ts'
 import { recoverySentences } from './recovery-text.ts'
 import { recoveryTime } from './recovery-time.ts'
-import { tenths } from './tenths.ts'
+import { tenths } from '../base/std/tenths.ts'
 import { zoneMap } from './zone-map.ts'
 import { formatDuration } from '../base/std/text.ts'
 import { downtimeText } from '../base/wording/outage-text.ts'
-import { type ZoneOperations, zoneService } from './zone-service.ts'
+import { type LoadOnRunClock, type ZoneOperations, zoneService } from './zone-service.ts'
 import { holdsOf } from '../base/model/fault-events.ts'
 
 /** The operations of a scenario's clients, and the fate of their writes. */
 export interface ClientsHistory {
   readonly zones: readonly ZoneOperations[]
+  readonly load?: LoadOnRunClock | undefined
   /** Those of the application's clients, if it had any. */
   readonly application?: readonly ZoneOperations[]
   /** A checker's result; absent when there was no such check, or it was inconclusive. */
@@ -71,14 +72,21 @@ export function faultNumbers(
     // A checker judges a whole history, so its result belongs to the last fault before it.
     const rpo = story === counted ? recoveryPoint(clients, fromMs) : undefined
     const lostZones = lostZonesIn(story)
-    const picture = faultPicture(events, of, story, clients.zones, clients.application)
+    const picture = faultPicture(
+      events,
+      of,
+      story,
+      clients.zones,
+      clients.application,
+      clients.load,
+    )
     const injected = injectedFaults(
       story,
       (subject) =>
         zoneOf(subject, of).zone ??
         picture.lanes.find((lane) => lane.subject === subject && lane.zone)?.zone,
     )
-    const load = carriedLoad(clients.zones, window, injected)
+    const load = carriedLoad(clients.zones, window, injected, clients.load)
     const map = zoneMap(events, of, story)
     const recovery = recoveryTime(events, of, story)
     return {

@@ -2,7 +2,8 @@ import type { FaultPicture, Lane, LaneState, Served } from '../base/model/fault-
 import { concerns, type TimelineEvent } from '../base/model/timeline.ts'
 import { ownPodsIn, type FaultStory, type StoryOf } from './fault-story.ts'
 import { isUnrecorded } from '../base/model/operation.ts'
-import { p99, type ZoneOperations } from './zone-service.ts'
+import { countOf, latencyMs } from '../verdict/checkers/findings.ts'
+import type { LoadOnRunClock, ZoneOperations } from './zone-service.ts'
 
 /** With this many buckets, a report stays small, and a bar visible on a phone. */
 const MAX_BUCKETS = 100
@@ -53,6 +54,7 @@ export function faultPicture(
   story: FaultStory,
   clients: readonly ZoneOperations[],
   application?: readonly ZoneOperations[],
+  load?: LoadOnRunClock,
 ): FaultPicture {
   const { startedAtMs, steadyAtMs, untilMs } = story
   const endMs = steadyAtMs ?? untilMs
@@ -75,7 +77,7 @@ export function faultPicture(
     untilMs: since(pictureEndMs),
     ...(steadyAtMs === undefined ? {} : { steadyMs: since(steadyAtMs) }),
     bucketMs,
-    clients: clients.map((zone) => servedOver(zone, { fromMs, bucketMs, buckets })),
+    clients: clients.map((zone) => servedOver(zone, { fromMs, bucketMs, buckets }, load)),
     ...(application && {
       application: application.map((zone) => servedOver(zone, { fromMs, bucketMs, buckets })),
     }),
@@ -90,17 +92,28 @@ export function faultPicture(
 function servedOver(
   { zone, operations }: ZoneOperations,
   { fromMs, bucketMs, buckets }: Readonly<Record<'fromMs' | 'bucketMs' | 'buckets', number>>,
+  load?: LoadOnRunClock,
 ): Served {
-  const due = Map.groupBy(operations, ({ dueMs }) => Math.floor((dueMs - fromMs) / bucketMs))
+  const startNs = (load?.startsAtMs ?? 0) * 1e6
+  const all = [
+    ...operations.map((one) => ({
+      ...one,
+      dueNs: one.dueMs * 1e6 - startNs,
+      doneNs: one.doneMs * 1e6 - startNs,
+    })),
+    ...(load?.facts.background ?? []).filter((one) => one.zone === zone),
+  ]
+  const due = Map.groupBy(all, ({ dueNs }) =>
+    Math.floor(((dueNs + startNs) / 1e6 - fromMs) / bucketMs),
+  )
   const each = Array.from({ length: buckets }, (_, index) => {
     const operationsThen = due.get(index) ?? []
     const served = operationsThen.filter(({ outcome }) => outcome === 'ok')
-    const slowest = p99(served.map(({ dueMs, doneMs }) => doneMs - dueMs))
     return {
-      served: served.length,
-      unserved: operationsThen.length - served.length,
-      unrecorded: operationsThen.filter(isUnrecorded).length,
-      p99Ms: slowest === undefined ? null : Math.round(slowest),
+      served: countOf(served),
+      unserved: countOf(operationsThen) - countOf(served),
+      unrecorded: operationsThen.filter((one) => 'error' in one && isUnrecorded(one)).length,
+      p99Ms: served.length === 0 ? null : Math.round(latencyMs(served, 0.99)),
     }
   })
   const unrecorded = each.map((bucket) => bucket.unrecorded)

@@ -6,6 +6,7 @@ import { z } from 'zod'
 import { APPLICATION } from '../base/model/application.ts'
 import type { FaultNumbers } from '../base/model/fault-numbers.ts'
 import { operationRecordSchema } from '../base/model/operation.ts'
+import { LOAD_FACTS_FILE, loadFactsSchema, NO_LOAD_FACTS } from '../base/model/rate.ts'
 import type { Evidence, ScenarioResult } from '../base/model/scenario.ts'
 import type { TargetDescription } from '../base/model/target.ts'
 import { LOSS_COUNTED, type TimelineEvent } from '../base/model/timeline.ts'
@@ -14,7 +15,7 @@ import { parseLine } from '../base/std/ndjson.ts'
 import { type ClientsHistory, faultNumbers } from './fault-numbers.ts'
 import type { StoryOf } from './fault-story.ts'
 import { readTimeline } from './records.ts'
-import type { ServedOperation, ZoneOperations } from './zone-service.ts'
+import type { LoadOnRunClock, ServedOperation, ZoneOperations } from './zone-service.ts'
 import { readStoredJson, UnreadableError } from './stored-data.ts'
 import { faultsOf } from '../base/model/fault-events.ts'
 
@@ -50,9 +51,10 @@ export async function readNumbers(
     const isFirst = atMs <= first.beganAtMs
     const ofFault = counts.filter((one) => (isFirst || one.atMs >= atMs) && one.atMs < nextMs)
     const durability = total && ofFault.length > 0 ? sumOf(ofFault) : total
-    const application = loadAt(applicationLoads, atMs)
+    const [load, application] = [loadAt(loads, atMs), loadAt(applicationLoads, atMs)?.zones]
     return {
-      zones: loadAt(loads, atMs) ?? [],
+      zones: load?.zones ?? [],
+      load,
       ...(application && { application }),
       ...(durability && { durability }),
     }
@@ -71,9 +73,7 @@ export async function withNumbersSoFar(
   return numbers.length === 0 ? result : { ...result, numbers }
 }
 
-interface Load {
-  /** The time on the run's clock at which the clients' times are 0. */
-  readonly startsAtMs: number
+interface Load extends LoadOnRunClock {
   readonly zones: ZoneOperations[]
 }
 
@@ -98,16 +98,18 @@ function readLoads(
     [...new Map(starts)].map(async ([folder, startsAtMs]) => ({
       startsAtMs,
       zones: await readZones(folder, startsAtMs),
+      facts:
+        (await readStoredJson(join(folder, LOAD_FACTS_FILE), loadFactsSchema)) ?? NO_LOAD_FACTS,
     })),
   )
 }
 
 /** The latest clients that ran at that time, or else the next ones. */
-function loadAt(loads: readonly Load[], atMs: number): ZoneOperations[] | undefined {
+function loadAt(loads: readonly Load[], atMs: number): Load | undefined {
   const left = loads.filter(({ zones }) =>
     zones.some(({ operations }) => operations.some(({ dueMs }) => dueMs >= atMs)),
   )
-  return (left.findLast(({ startsAtMs }) => startsAtMs <= atMs) ?? left[0] ?? loads.at(-1))?.zones
+  return left.findLast(({ startsAtMs }) => startsAtMs <= atMs) ?? left[0] ?? loads.at(-1)
 }
 
 const clientsSchema = z.object({
@@ -137,6 +139,7 @@ const operationSchema = z.object({
   pinned: z.literal(true).exactOptional(),
   stale: z.literal(true).exactOptional(),
   forZone: z.string().exactOptional(),
+  background: z.literal(true).exactOptional(),
   dueNs: z.number(),
   doneNs: z.number(),
   outcome: z.enum(['ok', 'fail', 'info']),
@@ -151,6 +154,7 @@ async function readOperations(path: string, startsAtMs: number): Promise<ServedO
     if (parsed === 'empty' || parsed === 'torn') continue
     const data = parsed === 'damaged' ? undefined : operationSchema.safeParse(parsed.value).data
     if (!data) throw new UnreadableError(path, `record ${operations.length + 1} is no operation`)
+    if (data.background) continue
     operations.push({
       ...data,
       dueMs: startsAtMs + data.dueNs / 1e6,

@@ -8,7 +8,8 @@ import {
   type OperationRecord,
 } from '../base/model/operation.ts'
 import type { Hold } from '../base/model/fault-events.ts'
-import { tenths } from './tenths.ts'
+import type { LoadFacts } from '../base/model/rate.ts'
+import { tenths } from '../base/std/tenths.ts'
 
 /** An operation of a client; times are milliseconds of the run's clock. */
 export interface ServedOperation extends Partial<
@@ -25,6 +26,12 @@ export interface ZoneOperations {
   readonly zone: string
   readonly operations: readonly ServedOperation[]
   readonly clockUncertaintyMs: number
+}
+
+/** The facts of a load, whose times count from its start. */
+export interface LoadOnRunClock {
+  readonly startsAtMs: number
+  readonly facts: LoadFacts
 }
 
 /**

@@ -14,36 +14,28 @@ import { RemoteAgent } from '../../lib/traffic/agent/remote/remote-agent.ts'
 import { AgentUnreachable, type Transport } from '../../lib/traffic/agent/remote/transport.ts'
 import type { OperationAccess } from '../../lib/traffic/driver/client/access.ts'
 import { freeAddress } from '../../lib/traffic/driver/testing/lab-image.ts'
-import { ordersOf, slotCount } from '../../lib/traffic/workloads/agenda.ts'
-import { finalReads } from '../../lib/traffic/workloads/last-reads.ts'
-import type { LoadPlan } from '../../lib/traffic/workloads/load-plan.ts'
-import {
-  withLinesOfErrors,
-  withReusedReceiptsMissed,
-} from '../../lib/runner/scenario/clients/own-load-records.ts'
+import { NODE_OPTIONS } from '../../lib/traffic/agent/remote/agent-pod.ts'
+import { ClientsReads } from '../../lib/runner/scenario/clients/clients-reads.ts'
+import { withLinesOfErrors } from '../../lib/runner/scenario/clients/own-load-records.ts'
+import { plainLoad, type PlainLoad } from '../../lib/runner/scenario/clients/testing/plain-load.ts'
 
 const nowNs = (): number => Math.round(performance.now() * 1e6)
-
-export interface LocalLoad {
-  readonly name: string
-  readonly zones: readonly string[]
-  /** As the clients' option. */
-  readonly sets?: number
-  readonly ratePerSecond?: number
-}
 
 /** The real agents of a fleet, from their bundle, as processes on loopback. */
 export class LocalClients implements AsyncDisposable {
   readonly processes = new Map<string, ChildProcess>()
   readonly #access: OperationAccess
-  readonly #load: LocalLoad
+  readonly #load: PlainLoad
   readonly #ports = new Map<string, number>()
   #dir = ''
   #fleet!: AgentFleet
   #bundled!: BundledDatabase
+  /** Set by `start`. */
+  reads!: ClientsReads
 
-  constructor(access: OperationAccess, load: LocalLoad) {
-    this.#access = access
+  constructor(access: OperationAccess, load: PlainLoad) {
+    const { rate, zones } = load
+    this.#access = { ...access, ...(rate && { statedPerSecond: rate / zones.length }) }
     this.#load = load
   }
 
@@ -62,8 +54,14 @@ export class LocalClients implements AsyncDisposable {
     }
     const events = { emit: () => undefined }
     this.#fleet = Reflect.construct(AgentFleet, [{ events, runNowNs: nowNs }, members, receipts])
-    await this.#fleet.load(ordersOf(this.#plan), this.#access)
-    if (bundled.load) await tryOwnLoad(this.#fleet.agents, bundled)
+    const [fleet, load] = [this.#fleet, plainLoad(this.#load, bundled.load !== undefined)]
+    const database = { access: this.#access, latestShare: 0 }
+    this.reads = new ClientsReads(
+      { fleet, load, database, bundled, facts: {} },
+      () => nowNs() - fleet.startRunNs,
+    )
+    await fleet.load(load.orders, this.#access)
+    await (bundled.load ? tryOwnLoad(fleet.agents, bundled) : fleet.agents[0]?.setUp())
     await this.#fleet.passReceipts()
     await this.#fleet.start(undefined, (_zone, silentMs) => silentMs > 2500)
   }
@@ -73,7 +71,7 @@ export class LocalClients implements AsyncDisposable {
     await this.#kill(zone)
     const port = this.#ports.get(zone) ?? (await freeAddress()).port
     this.#ports.set(zone, port)
-    const args = ['agent.mjs', 'serve', zone, String(port)]
+    const args = [...NODE_OPTIONS, 'agent.mjs', 'serve', zone, String(port)]
     this.processes.set(zone, spawn(process.execPath, args, { cwd: this.#dir, stdio: 'inherit' }))
     const transport = transportTo(port)
     await until({ what: 'the agent', budget: 'podReady' }, () =>
@@ -94,31 +92,19 @@ export class LocalClients implements AsyncDisposable {
   }
 
   /** Ends the load, reads everything, and returns the history. */
-  async stop(): Promise<OperationRecord[]> {
-    const [fleet, plan] = [this.#fleet, this.#plan]
-    await fleet.stop()
-    await fleet.passReceipts()
-    const untilMs = (nowNs() - fleet.startRunNs) / 1e6
-    const pace = { startMs: untilMs + 1000, firstIndex: slotCount(plan) }
-    await fleet.load(finalReads(plan, untilMs, pace), this.#access)
-    await fleet.start()
-    await fleet.allDone()
-    await fleet.stop()
-    const histories = withReusedReceiptsMissed(fleet.histories())
-    return (await withLinesOfErrors(histories, this.#bundled)).flatMap(({ records }) => records)
+  async stop(beforeReads?: () => Promise<unknown>): Promise<OperationRecord[]> {
+    await this.#fleet.stop()
+    await beforeReads?.()
+    await this.reads.readLogged()
+    await this.reads.readBackground([])
+    const histories = await withLinesOfErrors(this.reads.histories(), this.#bundled)
+    return histories.flatMap(({ records }) => records)
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
     this.#fleet?.[Symbol.dispose]()
     for (const zone of this.processes.keys()) await this.#kill(zone)
     await rm(this.#dir, { recursive: true })
-  }
-
-  get #plan(): LoadPlan {
-    const { name, zones, sets, ratePerSecond = 20 } = this.#load
-    const clients = zones.map((zone) => ({ zone, process: `${name}-${zone}` }))
-    const workload = sets ? { workload: 'sweep' as const, sets } : { workload: 'set' as const }
-    return { ...workload, name, seed: name, clients, durationMs: 1_800_000, ratePerSecond }
   }
 
   async #kill(zone: string): Promise<void> {

@@ -55,6 +55,8 @@ export const existingDatabaseSchema = z.object({
   workload,
   /** The user's settings, and what was found besides. Its Secrets are in the pods' namespace. */
   access: databaseAccessSchema,
+  /** The operations a second that the run is asked to send. */
+  rate: z.number().exactOptional(),
   /** The ports of the definition's helpers, where the servers' settings name them. */
   helperPorts: z.record(z.string(), z.int()).exactOptional(),
   /** The pods have the password as plain text, so the run makes a Secret beside them. */

@@ -1,4 +1,5 @@
 import { z } from 'zod'
+import { carriedLoadSchema } from './carried-load.ts'
 import { recoveryTimeSchema } from './recovery-time.ts'
 import { zoneMapSchema } from './zone-map.ts'
 import { type Outage, outageSchema } from './zone-trial.ts'
@@ -139,31 +140,6 @@ function zoneDowntime(zone: ZoneService, kind: 'writes' | 'reads'): Downtime | u
   // Without any error, a service is steady unless it was hardly asked.
   return badMs === 0 && errorRate === 0 && !recovered ? undefined : { badMs, recovered }
 }
-
-/**
- * The load of the clients that a fault has spared, until its pods were back. If they took over another zone's
- * share, only that time counts.
- */
-const carriedLoadSchema = z.object({
-  zones: z.array(z.string()).readonly(),
-  /** The zones whose share they took over. */
-  forZones: z.array(z.string()).readonly(),
-  offeredPerSecond: z.number(),
-  servedPerSecond: z.number(),
-  /** Of the served operations, from the moment when they were due; absent if there were none. */
-  p99Ms: z.number().exactOptional(),
-  p99BeforeMs: z.number().exactOptional(),
-  /** Set if the last 15 s before the heal look like too much work for the servers that were left. */
-  overload: z
-    .object({
-      /** The operations that were served within a second. */
-      promptPerSecond: z.number(),
-      medianMs: z.number(),
-      medianBeforeMs: z.number(),
-    })
-    .exactOptional(),
-})
-export type CarriedLoad = z.infer<typeof carriedLoadSchema>
 
 /** Acknowledged operations that were lost, counted over all clients of the scenario. */
 const recoveryPointSchema = z.object({

@@ -52,6 +52,11 @@ export const plannedOperationSchema = z.object({
   latest: z.literal(true).exactOptional(),
   /** Set if its client has taken it over from this zone, which a fault has taken away. */
   forZone: z.string().exactOptional(),
+  /**
+   * Set for an operation of the background load, which adds the rest of a stated rate. A history has only
+   * those whose sets are in doubt. So they count for the data, but say nothing about the service.
+   */
+  background: z.literal(true).exactOptional(),
   /** When to send it. Latency counts from this time (no coordinated omission). */
   dueNs: z.number(),
 })

@@ -30,6 +30,7 @@ interface SetupOptions {
   readonly manifests: Readonly<Record<string, string>>
   readonly manifestsDigest?: string
   readonly operators?: readonly string[]
+  readonly rates?: Readonly<Record<string, number>>
 }
 
 const FACTS = new Map<z.ZodType, OptionFacts>()
@@ -74,7 +75,11 @@ export const runOptionsSchema = z.object({
   /** Limits for every fault; see `Goals`. */
   goals: option(
     z
-      .object({ rtoMs: z.number().exactOptional(), rpoMs: z.number().exactOptional() })
+      .object({
+        rtoMs: z.number().exactOptional(),
+        rpoMs: z.number().exactOptional(),
+        p99Ms: z.number().exactOptional(),
+      })
       .exactOptional(),
     { name: 'the goals', sameIn: EVERYWHERE },
   ),
@@ -158,6 +163,13 @@ export const runOptionsSchema = z.object({
   }),
   /** The zone test cuts a zone off even if the database has no primary. */
   partition: option(switchOn(), { flag: TRIAL_KINDS.extraPartition.flag.name, sameIn: ['resume'] }),
+  rate: option(z.number().exactOptional(), { flag: '--rate', sameIn: [] }),
+  /** The stated rates by setup, from that flag or from the settings. */
+  rates: option(z.record(z.string(), z.number()).exactOptional(), {
+    name: 'the rate',
+    sameIn: EVERYWHERE,
+    ofSetup: ({ rates }, setup) => rates?.[setup],
+  }),
 
   // The planning of a run finds the rest.
   tier: z.enum(TIERS),

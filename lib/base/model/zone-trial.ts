@@ -1,4 +1,5 @@
 import { z } from 'zod'
+import { carriedLoadSchema } from './carried-load.ts'
 import { causeSchema, riskSchema } from './risk.ts'
 
 /**
@@ -156,6 +157,8 @@ export const zoneTrialSchema = z.object({
   writes: interruptionSchema.exactOptional(),
   reads: interruptionSchema.exactOptional(),
   loss: lossSchema.exactOptional(),
+  /** Absent before 0.8.0. */
+  load: carriedLoadSchema.exactOptional(),
   /** Set if the database has the setting `application`. */
   application: applicationTrialSchema.exactOptional(),
   /** How many reads that looked for lost writes were answered by an old primary, with old data. */

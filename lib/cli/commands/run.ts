@@ -10,6 +10,7 @@ import {
   list,
   namedPath,
   namespaceName,
+  rate,
   oneOf,
   port,
   shard,
@@ -128,11 +129,17 @@ function databaseOptions(command: Command): Command {
     .option('--keep-going', 'try the other zones after one has failed')
     .option('--quick', "leave out the long outage, which lasts past Kubernetes' evictions")
   for (const { flag } of OPTIONAL_KINDS) command.option(flag.name, flag.help)
-  return command.option(
-    '--hold <time>',
-    'how long trials and underLoad keep a fault, such as 5m (at most 15m)',
-    holdTime,
-  )
+  return command
+    .option(
+      '--rate <count>',
+      'the operations a second of all zones together, for trials and scenarios (default: 20 in each zone)',
+      rate,
+    )
+    .option(
+      '--hold <time>',
+      'how long trials and underLoad keep a fault, such as 5m (at most 15m)',
+      holdTime,
+    )
 }
 
 function scenarioOptions(command: Command): Command {

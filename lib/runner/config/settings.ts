@@ -8,6 +8,7 @@ import { applicationRequests, checkApplication, headerName } from './application
 import { definitionsSchema, setupName } from './definitions.ts'
 import { statementsSchema } from '../../base/model/statements.ts'
 import { DEFAULT_VERSION, LAB_VERSIONS } from '../../base/model/kubernetes-version.ts'
+import { rateSchema } from '../../base/model/rate.ts'
 import { loadFileSchema } from '../../base/model/load.ts'
 
 /** A name that Kubernetes accepts for objects. */
@@ -28,6 +29,8 @@ const duration = z
   .regex(/^(?!0+(\.0+)?[smh])\d+(\.\d+)?[smh]$/, 'must be a time like 90s, 20m or 2h')
 
 const NO_RPO = 'must be 0, or a time like 10s'
+
+const NO_P99 = 'must be a time like 50ms or 1.5s'
 
 const service = z
   .string()
@@ -128,6 +131,8 @@ const database = z.strictObject({
   load: loadFileSchema.exactOptional(),
   /** A [short form](short-loads.md) of `load`. */
   statements: statementsSchema.exactOptional(),
+  /** The operations a second of all zones together, for a test with [your real load](../guides/real-load.md). */
+  rate: rateSchema.exactOptional(),
   /** The service that uses the database. Clients call it too, and it must survive as well. */
   application: application.exactOptional(),
 })
@@ -275,6 +280,11 @@ export const settingsSchema = z.strictObject({
       rpo: z
         .union([z.literal(0), z.string().regex(/^\d+(\.\d+)?[smh]$/, NO_RPO)], NO_RPO)
         .exactOptional(),
+      /** The highest 99th percentile of the latency during a fault, apart from its failover, such as `50ms`. */
+      p99: z
+        .string(NO_P99)
+        .regex(/^(?!0+(\.0+)?m?s)\d+(\.\d+)?m?s$/, NO_P99)
+        .exactOptional(),
     })
     .exactOptional(),
   /** The ids of high risks that don't make the verdict unknown, although no trial cleared them. */
@@ -328,6 +338,7 @@ export function accessOf({ databases = {} }: Settings): AccessBySystem {
           values: _values,
           existing: _existing,
           copyOf: _copyOf,
+          rate: _rate,
           ...access
         },
       ]) => (Object.keys(access).length === 0 ? [] : [[name, access] as const]),

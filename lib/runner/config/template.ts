@@ -151,6 +151,8 @@ export default defineConfig({
     // rto: '60s',
     // The acknowledged writes that may be lost. 0: none; '10s': those from the last 10 s before the fault.
     // rpo: 0,
+    // The 99th percentile of the latency during a fault, apart from its failover.
+    // p99: '250ms',
   },
 
   // Risks that no trial can clear, and that you accept. Otherwise such a risk makes the answer unknown.

@@ -108,7 +108,10 @@ async function resumedRun(known: readonly ScenarioInfo[], request: RunRequest): 
     })
   }
   const same = { ...(existingAsked !== undefined && { existing: existingAsked }), ...request }
-  const found = await findOptions({ require: kept.require, ...same, manifests }, unfinished)
+  const found = await findOptions(
+    { require: kept.require, rate: kept.rate, ...same, manifests },
+    unfinished,
+  )
   const options: RunOptions = { ...kept, ...found.options, resumes: summary.runId }
   const difference =
     otherChoice(known, same, resumed) ??

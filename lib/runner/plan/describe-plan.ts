@@ -41,6 +41,7 @@ import type { PlannedObject } from './objects.ts'
 import { isThere, placesOf, planSystems } from './places.ts'
 import type { RunPlan } from './plan-run.ts'
 import { FUTURE_RUN_ID, type PlannedCall, plannedCalls } from './planned-calls.ts'
+import { notesOnRates, type PlannedRate, planRates } from './rates.ts'
 import { type PlannedRisk, planRisks } from './risks.ts'
 import { plannedJobs } from './own-changes.ts'
 import { type PreparedSetup, prepareSetups } from '../preflight/prepare-setup.ts'
@@ -67,6 +68,8 @@ export interface Plan {
   /** The lab that the run would boot. */
   readonly lab?: LabShape
   readonly scenarios: readonly (ScenarioInfo & { readonly skippedBecause: string | null })[]
+  /** Absent without the setting `rate`. */
+  readonly rates?: readonly PlannedRate[]
   /** The databases that already run. */
   readonly existing: readonly PlannedExisting[]
   /** Objects that are made for a file of scenarios, and deleted at its end. */
@@ -182,6 +185,11 @@ async function describeOn(
   const given = await imagesOfUser(setupsOf(selected), manifests, operators)
   const images = kind === 'lab' ? await planImages(given, settings) : []
   const { onAwsSeconds, ...time } = estimateRunTime(running)
+  const rates = planRates(options.rates ?? {}, running, (setup) =>
+    systems
+      .filter(({ system }) => system === setup)
+      .flatMap(({ volumes }) => volumes.map(({ gib }) => gib)),
+  )
   const cost =
     kind === 'lab' || behind.types === undefined
       ? null
@@ -193,6 +201,7 @@ async function describeOn(
             kubernetesVersion: found?.kubernetesVersion,
             launches: launchesOf(running, found?.zones ?? [], freezes),
             experimentMinutes: experimentMinutesOf(running),
+            loadGib: rates.reduce((sum, { crossZoneGib }) => sum + crossZoneGib, 0),
           },
           prices,
         )
@@ -216,11 +225,13 @@ async function describeOn(
       ...notesOnPulls(images, settings),
       ...notesOnMissingDatabases(withoutExisting(running, foundIn(discoveries))),
       ...run.notes,
+      ...notesOnRates(rates, (found ?? bootedLab(shape)).zones.length, prices.usd.crossZoneGib),
     ],
     ...(preview?.outageLimit && { outageLimitMs: preview.outageLimit.ms }),
     zones: found?.zones ?? null,
     ...(shape && !preview && { lab: shape }),
     scenarios,
+    ...(rates.length > 0 && { rates }),
     existing,
     creates: planned.flatMap((place) => [
       ...(place.makesNamespace ? [{ kind: 'Namespace', name: place.namespace }] : []),

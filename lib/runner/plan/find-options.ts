@@ -14,7 +14,7 @@ import type { TargetOptions } from '../project/choose-target.ts'
 import { copyOptions } from '../project/copies.ts'
 import { manifestChanges, readManifests, readSchemas } from '../project/manifests.ts'
 import { currentProject, databaseNames } from '../project/project.ts'
-import { manifestsFor } from '../project/setup-manifests.ts'
+import { manifestsFor, setupsOf } from '../project/setup-manifests.ts'
 import { givenImages } from '../project/substituted-images.ts'
 import { checkManifests } from './check-options.ts'
 import type { Params } from './choose-scenarios.ts'
@@ -26,6 +26,7 @@ export interface OptionFlags extends TargetOptions, Omit<Params, 'target'>, Oper
   readonly require?: string[]
   readonly timeLimit?: number
   readonly parallel?: number
+  readonly rate?: number | undefined
   readonly sabotage?: string | undefined
 }
 
@@ -50,7 +51,11 @@ export async function findOptions(
   const { settings = {}, sabotage } = request
   const discoveries = await discoverFor(selected, request)
   const existing = foundIn(discoveries)
-  const running = Object.entries(existing)
+  const rates = ratesOf(selected, request)
+  const running = Object.entries(existing).map(([setup, found]) => {
+    const rate = rates[setup]
+    return [setup, rate === undefined ? found : { ...found, rate }] as const
+  })
   const manifests = await checkManifests(
     request.manifests ?? {},
     withoutExisting(selected, existing),
@@ -66,7 +71,7 @@ export async function findOptions(
       ...databaseNames(currentProject()),
       ...Object.fromEntries(running.map(([setup, { database }]) => [setup, database])),
     },
-    ...(running.length > 0 && { existing }),
+    ...(running.length > 0 && { existing: Object.fromEntries(running) }),
     givenImages: await givenImages(manifests),
     manifestChanges: await manifestChanges(manifests),
     // The Secrets of a running database are beside it, so nothing must look for them elsewhere.
@@ -75,6 +80,7 @@ export async function findOptions(
     ),
     ...(Object.keys(manifests).length > 0 && { manifestsDigest: await digestOf(manifests) }),
     ...(operators && { operators: workloadsOfOperators(operators) }),
+    ...(Object.keys(rates).length > 0 && { rates }),
     ...(settings.goals && { goals: goalsOf(settings.goals) }),
     ...(settings.accept?.length ? { accept: settings.accept } : {}),
     ...(sabotage !== undefined && { sabotage }),
@@ -82,6 +88,18 @@ export async function findOptions(
   }
   const notes = notesOnUnusedSettings(Object.keys({ ...manifests, ...existing }), settings)
   return { options, operators, discoveries, notes }
+}
+
+/** The flag replaces the setting of each setup. */
+function ratesOf(
+  selected: readonly ScenarioInfo[],
+  { rate, settings }: OptionFlags,
+): Record<string, number> {
+  const rates = setupsOf(selected).flatMap((setup) => {
+    const own = rate ?? settings?.databases?.[setup]?.rate
+    return own === undefined ? [] : [[setup, own] as const]
+  })
+  return Object.fromEntries(rates)
 }
 
 /** Leaves out Secrets: charts make new passwords each time, and a digest could give one away. */
@@ -96,9 +114,12 @@ async function digestOf(manifests: Readonly<Record<string, string>>): Promise<st
   return hash('sha256', texts.toSorted().join('\n'))
 }
 
-function goalsOf({ rto, rpo }: NonNullable<Settings['goals']>): Goals {
+function goalsOf({ rto, rpo, p99 }: NonNullable<Settings['goals']>): Goals {
   return {
     ...(rto === undefined ? {} : { rtoMs: durationMs(rto) }),
     ...(rpo === undefined ? {} : { rpoMs: rpo === 0 ? 0 : durationMs(rpo) }),
+    ...(p99 === undefined
+      ? {}
+      : { p99Ms: p99.endsWith('ms') ? Number.parseFloat(p99) : durationMs(p99) }),
   }
 }

@@ -93,6 +93,12 @@ const LISTS = {
   evictions: NAMESPACES,
   databases: DATABASES,
   switchover: DATABASES,
+  allowedRates: {
+    what: 'a database with a rate',
+    isValid: matches(String.raw`${DATABASE}:[1-9]\d*`),
+    hasWildcard: false,
+    advice: 'Write each one as NAMESPACE/NAME:RATE, with the operations a second of all zones.',
+  },
   applications: {
     what: 'NAMESPACE/SERVICE',
     isValid: matches(`${NAMESPACE}/${NAMESPACE}`),

@@ -2,6 +2,7 @@ import type { V1ConfigMap } from '@kubernetes/client-node'
 import { CUSTOM_FAULT } from '../../base/model/custom-fault.ts'
 import { type ExistingDatabase, POWER_CUT_WARNING } from '../../base/model/existing-database.ts'
 import { FAULT_NAMES, type FaultName, SICK_ZONE_FAULTS } from '../../base/model/scenario.ts'
+import { DEFAULT_RATE_PER_ZONE } from '../../base/model/rate.ts'
 import type { Refusal } from '../../base/model/refusal.ts'
 import { CONSENT } from '../../base/model/safety-rules.ts'
 import type { TargetDescription } from '../../base/model/target.ts'
@@ -28,6 +29,8 @@ export interface Consent {
   readonly addNodesTo?: readonly string[]
   /** The running databases that may be tested, each as `NAMESPACE/NAME`. There is no `*`. */
   readonly databases?: readonly string[]
+  /** The highest rate that each may get, as `NAMESPACE/NAME:RATE`. */
+  readonly allowedRates?: readonly string[]
   /** Each object that a custom fault may patch: `no-dns:kube-system/deployment/coredns`. */
   readonly customFaults?: readonly string[]
 }
@@ -113,6 +116,9 @@ ${databases.map((name) => `    ${name}`).join('\n')}
   # Each switchover stops writes for some seconds. The primary is not moved back.
   switchover: |
 ${databases.map((name) => `    ${name}`).join('\n')}
+  # One a line: those that may get more than ${UNASKED_RATE} operations a second, with the most that they may get.
+  allowedRates: |
+    # ${databases[0]}:1000
   # A run is refused if a fault could destroy more than recent writes, for example all data of a
   # server without persistence. zonefall plan names each such loss. To accept one, add a line here.
   acceptedLosses: |
@@ -171,6 +177,7 @@ export function readConsent(
     eraseDisksOf: words('eraseDisksOf'),
     ...(data['addNodesTo'] === undefined ? {} : { addNodesTo: words('addNodesTo') }),
     ...(data['databases'] === undefined ? {} : { databases: words('databases') }),
+    ...(data['allowedRates'] === undefined ? {} : { allowedRates: words('allowedRates') }),
     ...(data['customFaults'] === undefined ? {} : { customFaults: words('customFaults') }),
     ...(data['freezeNodesOf'] === undefined ? {} : { freezeNodesOf: words('freezeNodesOf') }),
   }
@@ -181,6 +188,20 @@ export function allowsFault(named: readonly string[], fault: string): boolean {
   if (fault === CUSTOM_FAULT) return false
   const isSick = SICK_ZONE_FAULTS.some((sick) => sick === fault)
   return named.includes(fault) || (named.includes('*') && !isSick)
+}
+
+/** A running database gets this rate in three zones without any setting. */
+const UNASKED_RATE = 3 * DEFAULT_RATE_PER_ZONE
+
+/** Whether these entries of `allowedRates` let a running database get its rate. */
+export function allowsRate(
+  entries: readonly string[],
+  { name, rate = 0 }: Pick<ExistingDatabase, 'name' | 'rate'>,
+): boolean {
+  const allowed = entries.filter((entry) => entry.startsWith(`${name}:`))
+  return (
+    rate <= Math.max(UNASKED_RATE, ...allowed.map((entry) => Number(entry.slice(name.length + 1))))
+  )
 }
 
 export function isRefusal(answer: Consent | Refusal): answer is Refusal {

@@ -5,7 +5,7 @@ import type { ExistingDatabase } from '../../base/model/existing-database.ts'
 import { faultNamed } from '../../faults/index.ts'
 import type { Run } from '../run/run.ts'
 import { type ConsentData, type ListKey, namesIn } from './consent-lists.ts'
-import { allowsFault, isRefusal, readConsent } from './consent.ts'
+import { allowsFault, allowsRate, isRefusal, readConsent } from './consent.ts'
 import { faultsOf, runningOn } from './for-run.ts'
 import { hitsOthers } from './judges/neighbours.ts'
 
@@ -40,6 +40,11 @@ export async function whyWithdrawn(
   if (now.metadata?.uid !== consentUid) return 'the consent was deleted, and then created again.'
   const consent = readConsent(now, clusterUid, run.target.context)
   if (isRefusal(consent)) return `the consent is no longer valid. ${consent.text}`
+  const tooFast = Object.values(run.options.existing ?? {}).find(
+    (database) => !allowsRate(consent.allowedRates ?? [], database),
+  )
+  if (tooFast)
+    return `the consent no longer allows ${tooFast.rate} operations a second on ${tooFast.name}.`
   const lostOf = (entries: Entries): string | undefined =>
     entries.flatMap(([key, names]) => {
       const lost = [...new Set(names)].filter(

@@ -250,14 +250,18 @@ export async function conductScenario(
       thrown ??= { error: failures }
     }
     missedReceipts = await keepMissedReceipts(run.dir, info.id, redactData(receipts.flat()))
-    const numbers = await measureFaults(run, info, startedAtMs, asJudged({ evidence, faults }))
+    const measured = await measureFaults(run, info, startedAtMs, asJudged({ evidence, faults }))
+    // A trial has judged its load by itself, and the reports must show the same figures.
+    const load = zoneTest?.trial.load
+    const numbers = load && measured?.[0] ? measured.with(0, { ...measured[0], load }) : measured
     if (verdict.outcome === 'pass') {
       // A callback that the body did not await may have added evidence during the clean-up.
       verdict = judge()
       if (verdict.outcome !== 'pass') thrown = { error: new Error(verdict.reason) }
     }
     const wanted = zoneTest ? {} : (run.options.goals ?? {})
-    const goals = numbers ? judgeGoals(wanted, { evidence, numbers }) : unmeasuredGoals(wanted)
+    const goals =
+      numbers && !zoneTest ? judgeGoals(wanted, { evidence, numbers }) : unmeasuredGoals(wanted)
     if (goals) evidence.push({ atMs: run.timeline.nowMs(), ...goals })
     const loss = spoiled && !isProven && numbers && missedLossGoal(wanted, { evidence, numbers })
     const missed = verdict.outcome === 'pass' && goals?.verdict !== 'true' ? goals : loss

@@ -23,6 +23,7 @@ export function withoutBlame(evidence: readonly Evidence[]): Evidence[] {
 export function missedLossGoal(
   ...[{ rpoMs }, found]: Parameters<typeof judgeGoals>
 ): Evidence | undefined {
-  const judged = judgeGoals(rpoMs === undefined ? {} : { rpoMs }, found)
+  const numbers = found.numbers?.map(({ load: _load, ...rest }) => rest) ?? []
+  const judged = judgeGoals(rpoMs === undefined ? {} : { rpoMs }, { ...found, numbers })
   return judged?.verdict === 'false' ? judged : undefined
 }

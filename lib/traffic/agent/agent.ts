@@ -5,10 +5,11 @@ import { gunzip } from 'node:zlib'
 import type { OperationAccess } from '../driver/client/access.ts'
 import { OperationClient } from '../driver/client/operation-client.ts'
 import { type Driver, UnsupportedError } from '../../base/model/driver.ts'
-import { type OperationRecord, receiptsIn } from '../../base/model/operation.ts'
+import type { OperationRecord } from '../../base/model/operation.ts'
 import { messageOf } from '../../base/std/message-of.ts'
 import { agendaOf, ordersSchema } from '../workloads/agenda.ts'
 import { AgentState } from './agent-state.ts'
+import { LoopWatch } from './loop-watch.ts'
 import { OpenLoop } from './open-loop.ts'
 import type {
   AgentStatus,
@@ -45,6 +46,7 @@ export class Agent {
   readonly #clock = new IncarnationClock()
   readonly #receipts = new ReceiptBook()
   readonly #loops = new Map<string, OpenLoop>()
+  readonly #watch = new LoopWatch(() => this.#nowNs())
   readonly #pieces = new Map<string, Map<number, string>>()
   #database: OperationClient | undefined
   #databaseKey = ''
@@ -59,7 +61,7 @@ export class Agent {
   /** Continues with the files that an earlier process left in the folder, or begins with none. */
   static async open(driver: Driver, dir: string, load?: Load): Promise<Agent> {
     const state = await AgentState.open(dir)
-    const agent = new Agent(driver, state, await Spool.open(join(dir, 'history.ndjson')), load)
+    const agent = new Agent(driver, state, await Spool.open(join(dir, 'history')), load)
     await agent.#resume()
     return agent
   }
@@ -100,7 +102,7 @@ export class Agent {
 
   /**
    * Loads a client's schedule. If the client has one already and was stopped, the new one continues
-   * it.
+   * it. What a stop has left unsent stays unsent, in all clients.
    */
   async load(request: LoadRequest): Promise<void> {
     const { loads, phase } = this.#state.now
@@ -108,8 +110,10 @@ export class Agent {
     if (phase === 'running') throw new AgentRefusal('A schedule is loaded before the start.')
     const text = await this.#assemble(request)
     await this.#state.keepSchedule(request.digest, text)
+    if (phase === 'stopped') for (const loop of this.#loops.values()) loop.skipUntil(Infinity)
     this.#take(text)
-    await this.#state.change({ phase: 'loaded', loads: [...loads, request] })
+    const earlier = phase === 'stopped' ? [] : loads
+    await this.#state.change({ phase: 'loaded', loads: [...earlier, request] })
     // Connects now, so that the first operation finds a connection. An error here comes again
     // there.
     this.#connect(request.database)
@@ -131,10 +135,10 @@ export class Agent {
   }
 
   /** Takes receipts to look for. Only the sample is durable: a new process is told the others again. */
-  async learn({ sample, receipts }: ReceiptsRequest): Promise<void> {
+  async learn({ sample, receipts, background }: ReceiptsRequest): Promise<void> {
     const book = this.#receipts
     book.sample ??= sample
-    for (const receipt of receipts) book.add(receipt)
+    for (const receipt of receipts) book.add(receipt, background)
     if (this.#state.now.sample === undefined) await this.#state.change({ sample: book.sample })
   }
 
@@ -232,7 +236,8 @@ export class Agent {
   }
 
   #keep(record: OperationRecord): void {
-    for (const receipt of receiptsIn([record])) this.#receipts.add(receipt)
+    const { key, value = '', receipt, background } = record
+    if (receipt !== undefined) this.#receipts.add({ key, value, receipt }, background)
     this.#waiting.push(record)
     this.#flushTimer ??= setTimeout(() => void this.#flush(), FLUSH_MS)
   }
@@ -250,11 +255,13 @@ export class Agent {
     if (this.#waiting.length === 0 || this.#problem !== undefined) return
     const records = this.#waiting
     this.#waiting = []
+    const busy = this.#watch.take()
     try {
       await this.#spool.append({
         incarnation: this.#state.now.incarnation,
         startClockNs: this.#startClockNs ?? 0,
         records,
+        ...(busy.length > 0 && { busy }),
       })
     } catch (error) {
       this.#problem = `The operation log can't be written: ${String(error)}`

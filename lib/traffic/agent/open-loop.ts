@@ -54,7 +54,7 @@ export class OpenLoop {
 
   /** Skips the operations that were due earlier: a process that died may have sent them. */
   skipUntil(dueNs: number): void {
-    this.#passed = firstDueAt(this.#agenda, dueNs)
+    this.#passed = Math.max(this.#passed, firstDueAt(this.#agenda, dueNs))
   }
 
   /** From now on, it also sends its part of these zones' operations, and of no others. It must be running. */

@@ -30,7 +30,8 @@ const MOST_REMEMBERED = 512
 export function recordPacker(): (record: OperationRecord) => PackedRecord {
   const swap = lastReads(MOST_REMEMBERED)
   return (record) => {
-    if (record.found === undefined) return record
+    // The background load hardly ever reads a set twice.
+    if (record.found === undefined || record.background) return record
     const { found, ...rest } = record
     const { before } = swap(record, () => found)
     return before.length < MIN_PACKED ? record : { ...rest, foundDelta: deltaOf(before, found) }
@@ -46,7 +47,7 @@ export function recordPacker(): (record: OperationRecord) => PackedRecord {
 export function recordUnpacker(): (record: PackedRecord) => OperationRecord {
   const swap = lastReads()
   return (packed) => {
-    if (packed.found === undefined && packed.foundDelta === undefined) return packed
+    if (packed.background || (packed.found ?? packed.foundDelta) === undefined) return packed
     const { foundDelta, found = [], ...rest } = packed
     const { now } = swap(rest, (before) => applyDelta(before, foundDelta ?? deltaOf(before, found)))
     return { ...rest, found: now }

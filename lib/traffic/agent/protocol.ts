@@ -3,6 +3,7 @@ import { operationAccess } from '../driver/client/access.ts'
 import { takeoverSchema } from '../workloads/agenda.ts'
 import { packedRecord } from './packed-records.ts'
 import { givenReceiptSchema } from '../../base/model/operation.ts'
+import { busySpanSchema } from '../../base/model/rate.ts'
 
 /**
  * The protocol between the harness and its agents: HTTP on one port of the agent's pod. The requests
@@ -52,6 +53,8 @@ export type LoadRequest = z.infer<typeof loadRequest>
 export const receiptsRequest = z.object({
   sample: z.string().optional(),
   receipts: z.array(givenReceiptSchema),
+  /** Set for receipts of the background load, which an agent keeps only for a while. */
+  background: z.boolean().optional(),
 })
 export type ReceiptsRequest = z.infer<typeof receiptsRequest>
 
@@ -123,5 +126,7 @@ export const chunk = z.object({
   /** The time on that incarnation's clock at which the workload's time is 0. */
   startClockNs: z.number(),
   records: z.array(packedRecord),
+  /** The times since the last chunk in which the process had no CPU time to spare. */
+  busy: z.array(busySpanSchema).readonly().exactOptional(),
 })
 export type Chunk = z.infer<typeof chunk>

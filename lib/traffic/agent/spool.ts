@@ -1,87 +1,130 @@
-import { type FileHandle, open } from 'node:fs/promises'
-import { readFileSync } from 'node:fs'
+import { type FileHandle, mkdir, open, readdir, readFile, rm } from 'node:fs/promises'
+import { join } from 'node:path'
 import { recordPacker } from './packed-records.ts'
 import type { Chunk } from './protocol.ts'
 import { chunk as chunkSchema } from './protocol.ts'
 
-/** Where a chunk's line is in the file; bytes. */
-interface Span {
-  readonly from: number
-  readonly to: number
+/** One file. Its name is the number of its first chunk. */
+interface Segment {
+  readonly first: number
+  readonly file: FileHandle
+  /** The position after each of its lines, in bytes. */
+  readonly ends: number[]
 }
 
+/** A new process reads each file whole. */
+const SEGMENT_BYTES = 4 * 2 ** 20
+
 /**
- * The agent's history on its disk. Each chunk is one line, which is appended and fsynced before
- * anybody is told about it. A line that a dead process left half written was never reported, and is
- * removed.
+ * The agent's history on its disk, until the harness has it. Each chunk is one line, which is appended and
+ * fsynced before anybody is told about it. A line that a dead process left half written was never
+ * reported, and is removed.
  */
 export class Spool {
-  readonly #file: FileHandle
-  readonly #spans: Span[]
+  readonly #dir: string
+  readonly #segments: Segment[] = []
+  readonly #segmentBytes: number
   #pack = recordPacker()
 
-  /** Opens the file that an earlier process left, or begins a new one. */
-  static async open(path: string): Promise<Spool> {
-    const file = await open(path, 'a+', 0o644)
-    const spans = completeLines(readFileSync(path))
-    await file.truncate(spans.at(-1)?.to ?? 0)
-    await file.sync()
-    return new Spool(file, spans)
+  /** Opens the folder that an earlier process left, or begins a new one. */
+  static async open(dir: string, segmentBytes: number = SEGMENT_BYTES): Promise<Spool> {
+    await mkdir(dir, { recursive: true })
+    const spool = new Spool(dir, segmentBytes)
+    const firsts = (await readdir(dir)).map(Number).toSorted((a, b) => a - b)
+    for (const first of firsts) {
+      const { file, ends } = await spool.#openSegment(first)
+      const bytes = await readFile(join(dir, String(first)))
+      ends.push(...lineEnds(bytes, first, first === firsts.at(-1)))
+      await file.truncate(ends.at(-1) ?? 0)
+      await file.sync()
+    }
+    return spool
   }
 
-  private constructor(file: FileHandle, spans: Span[]) {
-    this.#file = file
-    this.#spans = spans
+  private constructor(dir: string, segmentBytes: number) {
+    this.#dir = dir
+    this.#segmentBytes = segmentBytes
   }
 
   /** Number of the newest durable chunk; 0 before the first. */
   get last(): number {
-    return this.#spans.length
+    const newest = this.#segments.at(-1)
+    return newest ? lastOf(newest) : 0
   }
 
   /** Appends the next chunk; it is durable when this resolves. One at a time. */
   async append(content: Omit<Chunk, 'chunk'>): Promise<void> {
+    const chunk = this.last + 1
     const records = content.records.map((record) => this.#pack(record))
-    const line = Buffer.from(`${JSON.stringify({ chunk: this.last + 1, ...content, records })}\n`)
-    const from = this.#spans.at(-1)?.to ?? 0
+    const line = Buffer.from(`${JSON.stringify({ chunk, ...content, records })}\n`)
     try {
-      await this.#file.appendFile(line)
-      await this.#file.datasync()
+      const newest = this.#segments.at(-1)
+      const hasRoom = newest && (newest.ends.at(-1) ?? 0) < this.#segmentBytes
+      const { file, ends } = hasRoom ? newest : await this.#openSegment(chunk)
+      await file.appendFile(line)
+      await file.datasync()
+      ends.push((ends.at(-1) ?? 0) + line.length)
     } catch (error) {
       // Later reads must not refer to these.
       this.#pack = recordPacker()
       throw error
     }
-    this.#spans.push({ from, to: from + line.length })
   }
 
-  /** Lines of the chunks after `after`, at least one if there is one, up to about `maxBytes`. */
+  /**
+   * Lines of the chunks after `after`, up to about `maxBytes`. The reader has the earlier ones, so their
+   * files are deleted. A request that another has overtaken may get nothing.
+   */
   async read(after: number, maxBytes: number): Promise<string> {
-    const first = this.#spans[after]
-    if (!first) return ''
-    let last = first
-    for (const span of this.#spans.slice(after)) {
-      if (span.to - first.from > maxBytes) break
-      last = span
-    }
-    const bytes = Buffer.alloc(last.to - first.from)
-    const { bytesRead } = await this.#file.read(bytes, 0, bytes.length, first.from)
+    await this.#forget(after)
+    const [segment] = this.#segments
+    if (!segment || after + 1 < segment.first || after >= lastOf(segment)) return ''
+    const { first, file, ends } = segment
+    const at = after + 1 - first
+    const from = ends[at - 1] ?? 0
+    const to = ends.findLast((end, index) => index === at || end - from <= maxBytes) ?? from
+    const bytes = Buffer.allocUnsafe(to - from)
+    const { bytesRead } = await file.read(bytes, 0, bytes.length, from)
     if (bytesRead !== bytes.length) throw new Error('The spool is shorter than what was written.')
     return bytes.toString('utf8')
   }
 
   async close(): Promise<void> {
-    await this.#file.close()
+    await Promise.all(this.#segments.map(({ file }) => file.close()))
+  }
+
+  /** The newest file stays, because it has the number of the last chunk. */
+  async #forget(until: number): Promise<void> {
+    const kept = this.#segments.findLastIndex(({ first }) => first <= until + 1)
+    for (const { first, file } of this.#segments.splice(0, Math.max(0, kept))) {
+      await file.close()
+      await rm(join(this.#dir, String(first)))
+    }
+  }
+
+  async #openSegment(first: number): Promise<Segment> {
+    const file = await open(join(this.#dir, String(first)), 'a+', 0o644)
+    // A new file survives a power cut only if its folder is synced too.
+    await using folder = await open(this.#dir)
+    await folder.sync()
+    const segment = { first, file, ends: [] }
+    this.#segments.push(segment)
+    return segment
   }
 }
 
-/** The lines from the start that are whole chunks in their order. */
-function completeLines(bytes: Buffer): Span[] {
-  const spans: Span[] = []
+function lastOf({ first, ends }: Segment): number {
+  return first + ends.length - 1
+}
+
+/** @param mayBeTorn ends the list before the first line that is not the next chunk */
+function lineEnds(bytes: Buffer, first: number, mayBeTorn: boolean): number[] {
+  const ends: number[] = []
   for (let from = 0; ;) {
     const to = bytes.indexOf(0x0a, from) + 1
-    if (to === 0 || !isChunk(bytes.toString('utf8', from, to), spans.length + 1)) return spans
-    spans.push({ from, to })
+    if (to === 0) return ends
+    if (mayBeTorn && !isChunk(bytes.toString('utf8', from, to), first + ends.length)) return ends
+    ends.push(to)
     from = to
   }
 }

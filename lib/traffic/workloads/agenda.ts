@@ -34,6 +34,7 @@ export interface Agenda extends Client {
   readonly endIndex: number
   /** See `Schedule`. */
   readonly isOneByOne?: boolean
+  readonly isBackground: boolean
   /**
    * Whether the client has to send the operation with this index.
    *
@@ -85,7 +86,7 @@ export function* operationsOf(
  * operation for whichever client sends it, except that each client writes its own values.
  */
 function generated(plan: LoadPlan, { process, zone }: Client): Agenda {
-  const { clients, ratePerSecond, workload } = plan
+  const { clients, ratePerSecond, workload, background } = plan
   const sender = { process, zone }
   const random = seededRandom(`${plan.seed}/${workload}`)
   const [ofSlots, ofRuns] = [random.int(2 ** 32), random.int(2 ** 32)]
@@ -94,6 +95,7 @@ function generated(plan: LoadPlan, { process, zone }: Client): Agenda {
     Math.floor((index * NS_PER_SECOND) / (length * ratePerSecond))
   return {
     ...sender,
+    isBackground: background === true,
     firstIndex: 0,
     endIndex: slotCount(plan),
     dueNs,
@@ -123,6 +125,7 @@ function generated(plan: LoadPlan, { process, zone }: Client): Agenda {
         index,
         ...WORKLOADS[workload].operation(plan, slot),
         ...(owner.process !== process && { forZone: owner.zone }),
+        ...(background && { background }),
         dueNs: slot.dueNs,
       }
     },
@@ -138,5 +141,16 @@ function listed({ process, zone, operations, isOneByOne = false }: Schedule): Ag
   }
   const endIndex = firstIndex + operations.length
   const dueNs = (index: number): number => operation(index).dueNs
-  return { process, zone, firstIndex, endIndex, isOneByOne, has: () => true, dueNs, operation }
+  const isBackground = operations[0]?.background === true
+  return {
+    process,
+    zone,
+    firstIndex,
+    endIndex,
+    isOneByOne,
+    isBackground,
+    has: () => true,
+    dueNs,
+    operation,
+  }
 }

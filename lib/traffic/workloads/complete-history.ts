@@ -16,7 +16,7 @@ export function completeHistory(
   untilNs = Number.POSITIVE_INFINITY,
   takeovers: readonly Takeover[] = [],
 ): OperationRecord[] {
-  const { process, zone, firstIndex, endIndex } = agenda
+  const { process, firstIndex, endIndex } = agenda
   const byIndex = new Map<number, OperationRecord>()
   for (const record of records) {
     const { index } = record
@@ -34,11 +34,16 @@ export function completeHistory(
     const record = byIndex.get(index)
     byIndex.delete(index)
     if (record !== undefined) complete.push(record)
-    else if (index < dueEnd && agenda.has(index, takeovers)) {
-      const operation = agenda.operation(index)
-      const times = { sentNs: operation.dueNs, doneNs: operation.dueNs }
-      complete.push({ ...operation, process, zone, ...times, outcome: 'info', error: NO_RECORD })
-    }
+    else if (index < dueEnd && agenda.has(index, takeovers))
+      complete.push(withoutRecord(agenda, index))
   }
   return complete
+}
+
+/** An operation that was due, but left no record. */
+export function withoutRecord(agenda: Agenda, index: number): OperationRecord {
+  const { process, zone } = agenda
+  const operation = agenda.operation(index)
+  const times = { sentNs: operation.dueNs, doneNs: operation.dueNs }
+  return { ...operation, process, zone, ...times, outcome: 'info', error: NO_RECORD }
 }

@@ -1,6 +1,6 @@
 import type { Client, Schedule } from '../../base/model/operation.ts'
+import { slotCount } from './agenda.ts'
 import { type LoadPlan, NS_PER_MS, NS_PER_SECOND, type SetRead } from './load-plan.ts'
-import { WORKLOADS } from './workloads.ts'
 
 /** When the reads after a load are due. */
 export interface ReadsPace {
@@ -14,10 +14,56 @@ export interface ReadsPace {
   readonly isOneByOne?: boolean
 }
 
-/** A read by each client of all that was written before `untilMs`; none if the workload needs none. */
-export function finalReads(plan: LoadPlan, untilMs: number, pace: ReadsPace): Schedule[] {
-  const reads = WORKLOADS[plan.workload].lastReads?.(plan, untilMs)
-  if (!reads) return []
+/** The reads after a load was stopped. Each call continues the schedules of the call before. */
+export interface LaterReads {
+  /** Each of these reads by each client. */
+  readonly readsByAll: (reads: readonly SetRead[], nowMs: number) => readonly Schedule[]
+  /**
+   * Each of these reads once. With each call, another zone reads first.
+   *
+   * @param repeats how often they have failed. They get slower each time, because their rate may be to blame.
+   */
+  readonly readsOf: (
+    reads: readonly SetRead[],
+    nowMs: number,
+    repeats?: number,
+  ) => readonly Schedule[]
+}
+
+/** The delay until the first read, because the agents have to receive their schedules first. */
+const READS_AFTER_MS = 2000
+/** Nobody judges how late the reads of the background load are. */
+const BACKGROUND_READS_AFTER_MS = 250
+const MOST_HALVINGS = 3
+
+/** @param pace.readsPerSecond that of `readsByAll` */
+export function laterReads(
+  plan: LoadPlan,
+  pace: Required<Pick<ReadsPace, 'isOneByOne' | 'readsPerSecond'>>,
+): LaterReads {
+  let [firstIndex, turns] = [slotCount(plan), 0]
+  const afterMs = plan.background ? BACKGROUND_READS_AFTER_MS : READS_AFTER_MS
+  const next = (nowMs: number, make: (pace: ReadsPace) => Schedule[]): Schedule[] => {
+    const schedules = make({ ...pace, firstIndex, startMs: nowMs + afterMs })
+    firstIndex += Math.max(0, ...schedules.map(({ operations }) => operations.length))
+    return schedules
+  }
+  return {
+    readsByAll: (reads, nowMs) => next(nowMs, (own) => readsByAll(plan, reads, own)),
+    readsOf: (reads, nowMs, repeats = 0) => {
+      const first = turns % plan.clients.length
+      const clients = [...plan.clients.slice(first), ...plan.clients.slice(0, first)]
+      turns += 1
+      const readsPerSecond = plan.ratePerSecond / 2 ** Math.min(repeats, MOST_HALVINGS)
+      return next(nowMs, (own) =>
+        readsOfSets({ ...plan, clients }, reads, { ...own, readsPerSecond }),
+      )
+    },
+  }
+}
+
+/** Each of these reads by each client. */
+export function readsByAll(plan: LoadPlan, reads: readonly SetRead[], pace: ReadsPace): Schedule[] {
   // The clients begin at different sets, so that one bad moment doesn't hit all reads of a set.
   return plan.clients.map((client, turn) => {
     const first = Math.floor((turn * reads.length) / plan.clients.length)
@@ -26,11 +72,7 @@ export function finalReads(plan: LoadPlan, untilMs: number, pace: ReadsPace): Sc
 }
 
 /** Each of these reads once. The sets may be those of another load. The clients take turns. */
-export function readsOfSets(
-  plan: LoadPlan,
-  reads: readonly SetRead[],
-  pace: ReadsPace,
-): Schedule[] {
+function readsOfSets(plan: LoadPlan, reads: readonly SetRead[], pace: ReadsPace): Schedule[] {
   return plan.clients.map((client, turn) => {
     const own = reads.filter((_, at) => at % plan.clients.length === turn)
     return scheduleOf(plan, client, own, pace)
@@ -39,7 +81,7 @@ export function readsOfSets(
 
 /** If replicas may lag, these reads ask for the latest state. */
 function scheduleOf(
-  { clients, ratePerSecond, latestShare = 0 }: LoadPlan,
+  { clients, ratePerSecond, latestShare = 0, background }: LoadPlan,
   client: Client,
   reads: readonly SetRead[],
   { startMs, firstIndex, readsPerSecond = ratePerSecond, isOneByOne }: ReadsPace,
@@ -50,6 +92,7 @@ function scheduleOf(
     kind,
     key,
     ...(latestShare > 0 ? { latest: true as const } : {}),
+    ...(background && { background }),
     dueNs: Math.floor(startMs * NS_PER_MS + ((at + turn) / readsPerSecond) * NS_PER_SECOND),
   }))
   return { ...client, operations, ...(isOneByOne && { isOneByOne }) }

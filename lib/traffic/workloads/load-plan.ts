@@ -32,6 +32,8 @@ export const loadPlanSchema = z.object({
   latestShare: z.number().exactOptional(),
   /** For `sweep`. Each set is a key of its own, and so a partition in a sharded database. */
   sets: z.int().positive().exactOptional(),
+  /** See `PlannedOperation.background`. Its workload is `set`. */
+  background: z.literal(true).exactOptional(),
 })
 export type LoadPlan = z.infer<typeof loadPlanSchema>
 

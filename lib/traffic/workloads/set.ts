@@ -3,7 +3,7 @@ import { type LoadPlan, NS_PER_MS, type Workload } from './load-plan.ts'
 
 export const DEFAULT_READ_SHARE = 0.05
 /** The time for which the clients fill one group of sets, before they begin the next. */
-const GROUP_SPAN_MS = 20_000
+export const GROUP_SPAN_MS = 20_000
 /** A read returns a whole set. Up to this size, it costs a database about as much as a write. */
 const MAX_IDS_IN_A_SET = 72
 
@@ -42,4 +42,9 @@ function groupSize({ clients, ratePerSecond }: LoadPlan): number {
 
 function setName({ name }: LoadPlan, set: number): string {
   return `${name}-${set}`
+}
+
+/** The sets of a load are numbered in the order of their groups. */
+export function setNumberOf(key: string): number {
+  return Number(key.slice(key.lastIndexOf('-') + 1))
 }

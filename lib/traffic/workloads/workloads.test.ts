@@ -4,7 +4,7 @@ import { NO_RECORD, type OperationRecord } from '../../base/model/operation.ts'
 import { agendaOf, operationsOf, ordersOf, ordersSchema, type Takeover } from './agenda.ts'
 import { BANK_ACCOUNTS, bankNames } from './bank.ts'
 import { completeHistory } from './complete-history.ts'
-import { finalReads } from './last-reads.ts'
+import { finalReads } from './testing/listed.ts'
 import type { LoadPlan } from './load-plan.ts'
 import { listed, planOf } from './testing/listed.ts'
 

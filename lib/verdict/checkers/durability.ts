@@ -1,4 +1,5 @@
 import type { OperationRecord } from '../../base/model/operation.ts'
+import type { BackgroundWrites } from '../../base/model/rate.ts'
 import type { Judgement } from '../../base/model/verdict.ts'
 import {
   type Finding,
@@ -28,6 +29,7 @@ export interface DurabilityOptions {
   readonly minAcknowledged?: number
   /** When the fault began. The times in sentences count from then. */
   readonly faultNs?: number | undefined
+  readonly background?: BackgroundWrites | undefined
 }
 
 /** The fate of the ids. A type and not an interface, so that it is plain data for a report. */
@@ -56,6 +58,8 @@ export type DurabilityEvidence = {
   readonly unreadSets?: number
   /** The number of writes of a team's load whose rows the database may have trimmed or rounded. */
   readonly altered?: number
+  /** See `BackgroundWrites`. */
+  readonly unjudged?: number
   readonly details: readonly string[]
 }
 
@@ -99,11 +103,10 @@ export function checkDurability(
   const records = [...history]
   const { clockUncertaintyNs, stale = 'forbidden', minAcknowledged = 1 } = options
   const apartNs = 2 * clockUncertaintyNs
-  const isTelling = options.readsMayLag
-    ? ({ latest }: OperationRecord): boolean => latest === true
-    : (): boolean => true
-  const sets = collectSets(records, isTelling)
-  const counts = { attempted: 0, acknowledged: 0, failed: 0, indeterminate: 0, reads: 0 }
+  const sets = collectSets(records, tellingReads(options))
+  const { kept = 0, unjudged = 0 } = options.background ?? {}
+  const others = kept + unjudged
+  const counts = { attempted: others, acknowledged: others, failed: 0, indeterminate: 0, reads: 0 }
   const fates: Record<Kind, Fate[]> = {
     stable: [],
     lost: [],
@@ -141,7 +144,7 @@ export function checkDurability(
   const wrong = [
     ...findingsOf(
       lostAcknowledged,
-      `${lostAcknowledged.length} of ${acknowledged} acknowledged writes ${lostAcknowledged.length === 1 ? 'was' : 'were'} lost`,
+      `${unjudged > 0 ? 'At least ' : ''}${lostAcknowledged.length} of ${acknowledged} acknowledged writes ${lostAcknowledged.length === 1 ? 'was' : 'were'} lost`,
       tell.lost,
     ).map((finding) => withReceipts(finding, missed, options.faultNs)),
     ...findingsOf(vanished, `${ids(vanished.length)} that reads had found disappeared`, tell.lost),
@@ -172,6 +175,7 @@ export function checkDurability(
       : ['Some of the last reads failed, so a loss may not show.', ...errors]),
     ...(reads === 0 ? [] : neverRead.slice(0, 1).map(tell.neverRead(neverRead.length))),
     ...(neverRead.length > 0 || unread.size === 0 ? [] : [tell.unread([...unread.keys()])]),
+    ...unjudgedSentences(options.background),
     ...alteredSentences(missed),
     ...ambiguous.slice(0, 1).map(tell.ambiguous),
     ...(Number.isFinite(clockUncertaintyNs)
@@ -186,8 +190,23 @@ export function checkDurability(
     ...seenOf(counts, fates),
     ...(unread.size === 0 ? {} : { unreadSets: unread.size }),
     ...(altered === 0 ? {} : { altered }),
+    ...(unjudged === 0 ? {} : { unjudged }),
   })
   return { ...judgement, missed }
+}
+
+export function tellingReads({
+  readsMayLag,
+}: Pick<DurabilityOptions, 'readsMayLag'>): (read: OperationRecord) => boolean {
+  return ({ latest }) => !readsMayLag || latest === true
+}
+
+export function unjudgedSentences(background: Partial<BackgroundWrites> | undefined): string[] {
+  if (!background?.unjudged) return []
+  const count = background.unjudged.toLocaleString('en-US')
+  return [
+    `${count} acknowledged writes of the background load could not be judged, so more may be lost.`,
+  ]
 }
 
 /** Nothing proves that both of two overlapping writes with one receipt are there. */
@@ -211,7 +230,7 @@ function withReceipts(
   return { ...finding, more }
 }
 
-function kindsOf({ element, missedBy }: Fate, apartNs: number): Kind[] {
+export function kindsOf({ element, missedBy }: Fate, apartNs: number): Kind[] {
   const { insert, lastFoundBy, firstFoundNs, lastFoundNs, inserts, repeatedIn } = element
   if (inserts > 1) return ['ambiguous']
   const found = lastFoundBy !== undefined

@@ -35,7 +35,9 @@ export function checkGoingOn(
   phases: readonly Phase[],
   { zones, operations, of, fromNs }: GoingOnClaim,
 ): GoingOn {
-  const load = history.filter((one) => zones.includes(one.zone) && isOf(one, of) && !one.pinned)
+  const load = history.filter(
+    (one) => zones.includes(one.zone) && isOf(one, of) && !one.pinned && !one.background,
+  )
   const phase = phases.findLast((one) => one.fromNs <= fromNs)
   const unknown = (summary: string, isFinal: boolean): GoingOn => ({
     verdict: 'unknown',

@@ -1,10 +1,11 @@
 import type { OperationRecord } from '../../base/model/operation.ts'
+import type { Counted } from '../../base/model/rate.ts'
 import type { Measure } from '../../base/model/scenario.ts'
 import type { Judgement } from '../../base/model/verdict.ts'
 import { formatDuration } from '../../base/std/text.ts'
 import { phaseText } from './availability-text.ts'
 import type { AvailabilityEvidence } from './availability.ts'
-import { quantilesMs } from './findings.ts'
+import { countOf, latencyMs } from './findings.ts'
 import { groupsIn, isOf, type OperationGroup } from './operation-groups.ts'
 import type { Phase } from './phases.ts'
 
@@ -25,7 +26,7 @@ interface Latency {
  * @param all phases, for the time before the first fault
  */
 export function judgeLatency(
-  history: readonly OperationRecord[],
+  history: readonly (OperationRecord | Counted)[],
   covered: readonly Phase[],
   all: readonly Phase[],
   limitMs: number,
@@ -77,14 +78,12 @@ function withRecoveries(phases: readonly Phase[]): Phase[] {
   })
 }
 
-function latenciesIn(history: readonly OperationRecord[], phase: Phase): Latency[] {
+function latenciesIn(history: readonly (OperationRecord | Counted)[], phase: Phase): Latency[] {
   const due = history.filter(({ dueNs }) => dueNs >= phase.fromNs && dueNs < phase.untilNs)
   return [...Map.groupBy(due, ({ zone }) => zone)].flatMap(([zone, ofZone]) =>
     groupsIn(ofZone).map((group) => {
-      const lengthsNs = ofZone
-        .filter((one) => isOf(one, group))
-        .map(({ outcome, dueNs, doneNs }) => (outcome === 'ok' ? doneNs - dueNs : Infinity))
-      return { zone, group, phase, count: lengthsNs.length, p99Ms: quantilesMs(lengthsNs).p99 }
+      const own = ofZone.filter((one) => isOf(one, group))
+      return { zone, group, phase, count: countOf(own), p99Ms: latencyMs(own, 0.99) }
     }),
   )
 }

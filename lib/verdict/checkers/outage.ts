@@ -15,7 +15,7 @@ export interface Attempt {
 
 /** The part of a history's line that says how well a client was served. */
 type ServedRecord = Omit<Attempt, 'hasFailed'> &
-  Pick<OperationRecord, 'kind' | 'latest' | 'pinned' | 'stale'>
+  Pick<OperationRecord, 'kind' | 'latest' | 'pinned' | 'stale' | 'background'>
 
 /**
  * The one input of `measureOutage`, for trials and goals. A pinned write says nothing about the
@@ -28,7 +28,8 @@ export function attemptsOf<One extends ServedRecord>(
 ): Record<'writes' | 'reads', Attempt[]> {
   const attempts: Record<'writes' | 'reads', Attempt[]> = { writes: [], reads: [] }
   for (const operation of history) {
-    const { zone, kind, key, dueNs, doneNs, latest, pinned } = operation
+    const { zone, kind, key, dueNs, doneNs, latest, pinned, background } = operation
+    if (background) continue
     const isOld = isStale(operation)
     if (pinned || (latest && !isOld)) continue
     attempts[kind.startsWith('read') ? 'reads' : 'writes'].push({
@@ -65,11 +66,7 @@ const FLAPPING = { withinNs: 60e9, share: 0.03, times: 2, endsAfterNs: 20e9 } as
  */
 export function measureOutage(attempts: readonly Attempt[], window: ServiceWindow): Outage {
   const { fromNs, untilNs, steadyNs } = window
-  const due = attempts
-    .filter(({ dueNs }) => dueNs >= fromNs && dueNs < untilNs)
-    .toSorted((a, b) => a.dueNs - b.dueNs)
-  const zones = [...Map.groupBy(due, ({ zone }) => zone).values()]
-  const bad = new Set(withoutStrays(zones).flatMap((ofZone) => badSeconds(ofZone, window)))
+  const { due, zones, bad } = findBadSeconds(attempts, window)
   const endOf = (startNs: number): number => Math.min(startNs + SECOND_NS, untilNs)
   const starts = [...bad].toSorted((a, b) => a - b).map((second) => fromNs + second * SECOND_NS)
   const lastNs = endOf(starts.at(-1) ?? fromNs - SECOND_NS)
@@ -90,6 +87,19 @@ export function measureOutage(attempts: readonly Attempt[], window: ServiceWindo
     slow: shareOf(during, (attempt) => !attempt.hasFailed && isBad(attempt)),
     errorRate: shareOf(outside, isBad),
   }
+}
+
+/** @returns `bad` counts the seconds from the beginning of the window */
+export function findBadSeconds(
+  attempts: readonly Attempt[],
+  window: ServiceWindow,
+): { due: Attempt[]; zones: Attempt[][]; bad: Set<number> } {
+  const due = attempts
+    .filter(({ dueNs }) => dueNs >= window.fromNs && dueNs < window.untilNs)
+    .toSorted((a, b) => a.dueNs - b.dueNs)
+  const zones = [...Map.groupBy(due, ({ zone }) => zone).values()]
+  const bad = new Set(withoutStrays(zones).flatMap((ofZone) => badSeconds(ofZone, window)))
+  return { due, zones, bad }
 }
 
 /** A service that never becomes steady breaks a limit too, even with few bad seconds. */

@@ -1,5 +1,5 @@
 import { isUnrecorded, type OperationRecord } from '../../base/model/operation.ts'
-import { quantilesMs } from './findings.ts'
+import { type Countable, countOf, latencyMs } from './findings.ts'
 import { SLOW_NS } from './outage.ts'
 
 /** Warming up must not count, so only the end of a wait does. */
@@ -10,7 +10,7 @@ const LAST_NS = 15e9
  */
 const OVERLOAD = { served: 0.05, prompt: 0.9, medianMs: 100 } as const
 
-type Timed = Pick<OperationRecord, 'dueNs' | 'doneNs' | 'outcome' | 'error'>
+type Timed = Countable & Pick<OperationRecord, 'dueNs' | 'doneNs' | 'outcome' | 'error'>
 
 export interface Overload {
   readonly offeredPerSecond: number
@@ -25,22 +25,24 @@ export function overloadUntil(history: readonly Timed[], untilNs: number): Overl
   const due = history.filter(
     (one) => one.dueNs >= untilNs - LAST_NS && one.dueNs < untilNs && !isUnrecorded(one),
   )
-  const servedNs = due.flatMap(({ outcome, dueNs, doneNs }) =>
-    outcome === 'ok' ? doneNs - dueNs : [],
-  )
-  const prompt = servedNs.filter((ns) => ns <= SLOW_NS)
-  const medianMs = quantilesMs(servedNs).p50
+  const served = due.filter(({ outcome }) => outcome === 'ok')
+  const prompt = served.filter(isPrompt)
+  const medianMs = latencyMs(served, 0.5)
   const isOverloaded =
-    servedNs.length > OVERLOAD.served * due.length &&
-    prompt.length < OVERLOAD.prompt * due.length &&
+    countOf(served) > OVERLOAD.served * countOf(due) &&
+    countOf(prompt) < OVERLOAD.prompt * countOf(due) &&
     medianMs > OVERLOAD.medianMs
   if (!isOverloaded) return undefined
-  const rateOf = ({ length }: readonly unknown[]): number =>
-    Math.round((10e9 * length) / LAST_NS) / 10
+  const rateOf = (some: readonly Timed[]): number =>
+    Math.round((10e9 * countOf(some)) / LAST_NS) / 10
   return {
     offeredPerSecond: rateOf(due),
-    servedPerSecond: rateOf(servedNs),
+    servedPerSecond: rateOf(served),
     promptPerSecond: rateOf(prompt),
     medianMs,
   }
+}
+
+export function isPrompt({ outcome, dueNs, doneNs }: Timed): boolean {
+  return outcome === 'ok' && doneNs - dueNs <= SLOW_NS
 }

@@ -1,4 +1,5 @@
 import { isUnrecorded, type OperationRecord } from '../../base/model/operation.ts'
+import { type LoadFacts, NO_LOAD_FACTS } from '../../base/model/rate.ts'
 import { type Judgement, worst } from '../../base/model/verdict.ts'
 import { listOf } from '../../base/std/list-of.ts'
 import { phaseText } from './availability-text.ts'
@@ -8,13 +9,14 @@ import {
   checkAvailability,
   LONGEST_OUTAGE,
 } from './availability.ts'
+import { judgeBackgroundShares } from './background-shares.ts'
 import { commonErrorsIn, staleReadsIn } from './common-errors.ts'
 import { judgeLatency } from './latency.ts'
 import { groupsIn, isOf, type OperationGroup } from './operation-groups.ts'
 import { SLOW_NS } from './outage.ts'
 import { judgeDowntime } from './phase-outages.ts'
 import { type Phase, type PhaseName, phasesToCheck } from './phases.ts'
-import { type Span, starvedOperations, withoutBusyTime } from './starved.ts'
+import { bottleneckIn, bottleneckText, starvedOperations, withoutBusyTime } from './starved.ts'
 import { badBeforeFault, BY_CHANCE, isSteadyAt, STEADY_NS } from './steady-service.ts'
 import { judgeLateHarm } from './late-harm.ts'
 
@@ -39,15 +41,14 @@ interface Clock {
   readonly phases: readonly Phase[]
   /** When the hold of `underLoad` ended, if service was not steady then. */
   readonly gaveUpNs?: number | undefined
-  /** When the machine on which the database runs had no CPU time to spare. Only the lab has such times. */
-  readonly hostBusy?: readonly Span[] | undefined
+  readonly load?: LoadFacts | undefined
 }
 
 type Result = Judgement<AvailabilityEvidence>
 
 /**
  * Judges a claim about the service in some zones. The verdict is unknown if service was bad before the
- * fault, or if it depends on operations of a client that was lost or starved, or on a busy lab.
+ * fault, or if it depends on operations of a client that was lost or starved, or on our own busy time.
  */
 export function checkService(
   history: readonly OperationRecord[],
@@ -56,7 +57,9 @@ export function checkService(
 ): Result {
   const isRefusal = claim.maxRatio !== undefined
   // As in a trial, a pinned write is no service. But it does refute that all were refused.
-  const load = history.filter((one) => isOf(one, claim.of) && (!one.pinned || isRefusal))
+  const load = history.filter(
+    (one) => isOf(one, claim.of) && !one.background && (!one.pinned || isRefusal),
+  )
   const isQuiet = claim.phase === 'before' || claim.phase === 'after'
   const records = isQuiet ? load.filter((one) => !isHitByNextFault(one, clock.phases)) : load
   const own = records.filter(({ zone }) => claim.zones.includes(zone))
@@ -75,20 +78,20 @@ export function checkService(
     // All operations show when a client stood still, not only those of the claim.
     const starved = starvedOperations(history.filter(({ zone }) => claim.zones.includes(zone)))
     const punctual = records.filter((one) => !starved.has(one))
-    const busy = clock.hostBusy ?? []
+    const facts = clock.load ?? NO_LOAD_FACTS
+    const bottleneck = bottleneckIn(facts.busy, { fromNs: 0, untilNs: Infinity })
+    const relieved = (): Result =>
+      judgeRecords(withoutBusyTime(records, facts), claim, {
+        ...clock,
+        load: { ...facts, background: withoutBusyTime(facts.background, facts) },
+      })
     if (judgeRecords(punctual, claim, clock).verdict !== 'false') {
       const zones = listOf([...new Set([...starved].map(({ zone }) => zone))])
       doubts.push(
         `Our clients in ${zones} stood still, and the limits were broken only then. The machine was probably short of CPU.`,
       )
-    } else if (
-      busy.length > 0 &&
-      judgeRecords(withoutBusyTime(records, busy), claim, clock).verdict !== 'false'
-    ) {
-      doubts.push(
-        "The limits were broken only by slow answers while the lab's machine had no CPU time to spare. Lower ratePerSecond, or use more cores.",
-        result.summary,
-      )
+    } else if (bottleneck && relieved().verdict !== 'false') {
+      doubts.push(`The limits were broken only while ${bottleneckText(bottleneck)}`, result.summary)
     }
   }
   if (isRefusal && result.verdict === 'true') doubts.push(...neverServed(own, claim))
@@ -143,7 +146,13 @@ function judgeRecords(
   const alone = groups.map((group) => judgeGroup(own, { ...claim, of: group }, clock))
   const downtime =
     maxOutageMs < Infinity ? [judgeDowntime(own, covered, maxOutageMs, phase, claim.fromHeal)] : []
-  const latency = maxP99Ms < Infinity ? [judgeLatency(own, covered, clock.phases, maxP99Ms)] : []
+  const background = (clock.load?.background ?? []).filter(
+    (one) => zones.includes(one.zone) && isOf(one, of),
+  )
+  const latency =
+    maxP99Ms < Infinity
+      ? [judgeLatency([...own, ...background], covered, clock.phases, maxP99Ms)]
+      : []
   // If all operations break a limit, those of one group need not be named again.
   const limits = together.verdict === 'false' ? [together] : [together, ...alone.filter(isNotTrue)]
   // A claim with a share says itself how many operations may fail.
@@ -154,7 +163,9 @@ function judgeRecords(
     mustLast && covers(phases, claim, gaveUpNs)
       ? judgeLateHarm(own, phases, gaveUpNs, limitsTime)
       : []
-  const parts = [...late, ...limits, ...downtime, ...latency]
+  const counted = background.filter((one) => !isHitByNextFault(one, clock.phases))
+  const shares = judgeBackgroundShares(counted, claim, covered, phases)
+  const parts = [...late, ...limits, ...shares, ...downtime, ...latency]
   const doubts =
     phase === undefined ? unfinished(own, covered, clock.phases, downtime.length > 0) : []
   const verdict = worst([
@@ -288,7 +299,10 @@ function endsSteadily(
 }
 
 /** Whether it was running, and not slow yet, when a fault began. Its outcome says nothing of the time before. */
-function isHitByNextFault({ dueNs, doneNs }: OperationRecord, phases: readonly Phase[]): boolean {
+function isHitByNextFault(
+  { dueNs, doneNs }: Pick<OperationRecord, 'dueNs' | 'doneNs'>,
+  phases: readonly Phase[],
+): boolean {
   return phases.some(
     ({ name, fromNs }) =>
       name === 'during' && dueNs < fromNs && fromNs <= doneNs && fromNs - dueNs <= SLOW_NS,

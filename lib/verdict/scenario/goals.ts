@@ -1,3 +1,4 @@
+import { judgeLoad } from '../checkers/load-limits.ts'
 import { breaksLimit } from '../checkers/outage.ts'
 import { InconclusiveError, MissedGoalError } from '../../base/model/errors.ts'
 import {
@@ -24,6 +25,8 @@ export interface Goals {
   readonly rtoMs?: number
   /** Acknowledged writes from this time before the fault may be lost. 0: none. */
   readonly rpoMs?: number
+  /** See `judgeLoad`. */
+  readonly p99Ms?: number
 }
 
 /**
@@ -38,13 +41,14 @@ export interface Goals {
  * @returns each measured value with its goal; undefined if there is no goal or no measured value
  */
 export function judgeGoals(
-  { rtoMs, rpoMs }: Goals,
+  { rtoMs, rpoMs, p99Ms }: Goals,
   { evidence, numbers = [] }: Pick<ScenarioResult, 'evidence' | 'numbers'>,
 ): Evidence | undefined {
   const held = zonesWithLimits(evidence)
   const measures = numbers.flatMap((fault) => [
     ...(rtoMs === undefined ? [] : recoveries(fault, held, rtoMs)),
     ...(rpoMs === undefined ? [] : losses(fault, numbers, rpoMs)),
+    ...judgeLoad(fault.load, p99Ms),
   ])
   if (measures.length === 0) return undefined
   const missed = measures.filter(({ holds }) => holds === false)
@@ -62,8 +66,8 @@ export function judgeGoals(
 }
 
 /** The result if the effects of the faults could not be measured; undefined without goals. */
-export function unmeasuredGoals({ rtoMs, rpoMs }: Goals): Evidence | undefined {
-  if (rtoMs === undefined && rpoMs === undefined) return undefined
+export function unmeasuredGoals({ rtoMs, rpoMs, p99Ms }: Goals): Evidence | undefined {
+  if ((rtoMs ?? rpoMs ?? p99Ms) === undefined) return undefined
   const summary = 'The goals could not be checked, because the effects of the faults are not known.'
   return { check: 'goals', verdict: 'unknown', summary }
 }

@@ -1,6 +1,15 @@
 import type { ServiceWindow } from '../checkers/interruption.ts'
+import { measureLoad } from '../checkers/carried-load.ts'
+import { judgeLoad } from '../checkers/load-limits.ts'
 import { breaksLimit } from '../checkers/outage.ts'
-import type { Interruption, Outage, ZoneTrial } from '../../base/model/zone-trial.ts'
+import { bottleneckIn, bottleneckText, HARDLY_ANY, withoutBusyTime } from '../checkers/starved.ts'
+import type { Measure } from '../../base/model/scenario.ts'
+import {
+  type Interruption,
+  isSickZone,
+  type Outage,
+  type ZoneTrial,
+} from '../../base/model/zone-trial.ts'
 import { outageText, SERVICE_KINDS } from '../../base/wording/outage-text.ts'
 import { formatDuration } from '../../base/std/text.ts'
 import { earlyEvictionDoubts } from './early-eviction.ts'
@@ -14,7 +23,14 @@ export interface ClientsVerdict {
   readonly row: Conclusion &
     Pick<
       ZoneTrial,
-      'darkMs' | 'writes' | 'reads' | 'loss' | 'staleReads' | 'cutOffStaleMs' | 'vanishedWrites'
+      | 'darkMs'
+      | 'writes'
+      | 'reads'
+      | 'loss'
+      | 'load'
+      | 'staleReads'
+      | 'cutOffStaleMs'
+      | 'vanishedWrites'
     >
   readonly data: TrialFindings
   readonly service: TrialFindings
@@ -30,6 +46,7 @@ interface Period extends Service {
   readonly zones: readonly string[]
   /** The same for the clients of some of the zones. */
   readonly of: (zones: readonly string[]) => Service
+  readonly returned: ReturnedZone | undefined
 }
 
 /** The conditions of docs/concepts/verdict.md, for the clients of any database or application. */
@@ -38,7 +55,10 @@ export function evaluateClients(facts: ClientsFacts): ClientsVerdict {
   const dark = periodOf(facts, course.dark)
   const after = course.after && periodOf(facts, course.after, course.returned)
   const { loss, staleReads, vanishedWrites, ...data } = evaluateData(facts)
-  const service = evaluateService(facts, dark, after)
+  const load =
+    facts.load &&
+    measureLoad(history.records, facts.load, { ...course.dark, takesServers: !isSickZone(plan) })
+  const service = withLoadLimits(evaluateService(facts, dark, after), judgeLoad(load, plan.p99Ms))
   const darkMs = Math.round((course.dark.untilNs - course.dark.fromNs) / 1e6)
   const cutOffStaleMs = history.staleMs(plan.zone, plan.others, course.dark)
   const measured = (kind: Kind): Interruption => ({
@@ -59,6 +79,7 @@ export function evaluateClients(facts: ClientsFacts): ClientsVerdict {
         ? {}
         : { writes: measured('writes'), reads: measured('reads') }),
       ...(loss ? { loss } : {}),
+      ...(load && { load }),
       ...(staleReads > 0 ? { staleReads } : {}),
       ...(vanishedWrites > 0 ? { vanishedWrites } : {}),
       ...(cutOffStaleMs > 0 ? { cutOffStaleMs } : {}),
@@ -78,7 +99,7 @@ function periodOf(
       window,
       some.some((zone) => zone === returned?.zone) ? returned : undefined,
     )
-  return { ...of(zones), window, zones, of }
+  return { ...of(zones), window, zones, of, returned }
 }
 
 function evaluateService(
@@ -111,11 +132,10 @@ function evaluateService(
     if (onlyReads && kind === 'writes') continue
     const { outage } = dark[kind]
     const overLimit = (period: Period, subject: string): void => {
-      const excuse = isFinal ? undefined : blameOnClients(facts, kind, period)
       const problem = `${subject} ${overLimitText(period[kind].outage, limitMs)} (limit: ${limit}).`
+      const excuse = isFinal ? undefined : blameOnOurSide(facts, kind, period, problem)
       if (excuse === undefined) wrong.push({ kind: 'over-limit', text: problem })
-      else if (unknown[0]?.kind !== 'client-starved')
-        unknown.unshift({ kind: 'client-starved', text: excuse })
+      else if (unknown[0]?.kind !== excuse.kind) unknown.unshift(excuse)
     }
     const isDown = !outage.recovered && !hasNoLimit
     if (!hasNoLimit && breaksLimit(outage, limitMs)) overLimit(dark, what)
@@ -149,19 +169,45 @@ function overLimitText(outage: Outage, limitMs: number): string {
   return `were unreliable for at least ${formatDuration(outage.unsteadyMs)}, and never became steady`
 }
 
-/** Says so if a broken limit holds without the clients of ours that were starved. */
-function blameOnClients(
-  { plan: { limitMs }, history }: ClientsFacts,
+function withLoadLimits(service: TrialFindings, measures: readonly Measure[]): TrialFindings {
+  const told = (wanted: boolean | undefined): string[] =>
+    measures
+      .filter(({ holds }) => holds === wanted)
+      .map(({ what, value, limit }) => `Under the fault, the ${what} (goal: ${limit}): ${value}.`)
+  return {
+    ...service,
+    wrong: [
+      ...service.wrong,
+      ...told(false).map((text) => ({ kind: 'load-not-carried', text }) as const),
+    ],
+    unknown: [
+      ...told(undefined).map((text) => ({ kind: 'own-limit', text }) as const),
+      ...service.unknown,
+    ],
+  }
+}
+
+/** Says so if a broken limit holds without our own busy time, or without the clients of ours that were starved. */
+function blameOnOurSide(
+  { plan: { limitMs, others }, history, load }: ClientsFacts,
   kind: Kind,
   period: Period,
-): string | undefined {
-  const starved = history.starved(period.zones, period.window)
-  const punctual = period.zones.filter((zone) => !starved.includes(zone))
-  if (breaksLimit(period.of(punctual)[kind].outage, limitMs)) return undefined
-  // Even a starved client gets some answers from a database that works.
+  problem: string,
+): Doubt | undefined {
+  const { window, zones, returned } = period
   if (1 - period[kind].outage.failed < HARDLY_ANY) return undefined
-  const who = `Our ${starved.length === 1 ? 'client' : 'clients'} in ${starved.join(' and ')}`
-  return `${who} sent many operations late, and no other client broke the limit. The machine was probably short of CPU.`
+  const starved = history.starved(zones, window)
+  const punctual = zones.filter((zone) => !starved.includes(zone))
+  if (!breaksLimit(period.of(punctual)[kind].outage, limitMs)) {
+    const who = `Our ${starved.length === 1 ? 'client' : 'clients'} in ${starved.join(' and ')}`
+    const text = `${who} sent many operations late, and no other client broke the limit. The machine was probably short of CPU.`
+    return { kind: 'client-starved', text }
+  }
+  const bottleneck = load && bottleneckIn(load.busy, window)
+  if (!bottleneck) return undefined
+  const relieved = history.service(others, window, returned, (due) => withoutBusyTime(due, load))
+  if (breaksLimit(relieved[kind].outage, limitMs)) return undefined
+  return { kind: 'own-limit', text: `${problem} That was only while ${bottleneckText(bottleneck)}` }
 }
 
 /**
@@ -188,6 +234,3 @@ function failoverDoubts({ plan, course: { dark }, history }: ClientsFacts): Doub
       text: `No failover was tried: ${server} took the writes before the fault, and still did without ${zone}.`,
     }))
 }
-
-/** With a smaller share of answers, the service has stopped. */
-const HARDLY_ANY = 0.02

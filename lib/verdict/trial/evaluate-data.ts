@@ -1,4 +1,4 @@
-import { checkDurability } from '../checkers/durability.ts'
+import { checkDurability, unjudgedSentences } from '../checkers/durability.ts'
 import type { MissingWrites } from '../checkers/missing-writes.ts'
 import { commonErrorsIn } from '../checkers/common-errors.ts'
 import {
@@ -82,7 +82,11 @@ export function evaluateData(facts: ClientsFacts): DataFindings {
       })
   }
   const { readsMayLag } = history
-  const { counts } = checkDurability(records, { clockUncertaintyNs, readsMayLag }).evidence
+  const { counts } = checkDurability(records, {
+    clockUncertaintyNs,
+    readsMayLag,
+    background: facts.background,
+  }).evidence
   if (counts.duplicated > 0)
     wrong.push({
       kind: 'duplicated-writes',
@@ -123,26 +127,33 @@ export function missedInTrial(facts: Searched): MissedWrite[] {
 
 /** A write that only the zone's return brings back is lost too: a zone may never come back. */
 function evaluateLoss(
-  { plan: { zone, rpoMs }, course: { dark, stoppedNs = Infinity }, history }: ClientsFacts,
+  {
+    plan: { zone, rpoMs },
+    course: { dark, stoppedNs = Infinity },
+    history,
+    background,
+  }: ClientsFacts,
   { inDark, atEnd }: Searches,
 ): LossFindings {
   const missing = new Set([...inDark.missing, ...atEnd.missing])
   const times = [...missing].map(({ doneNs }) => doneNs / 1e6).toSorted((a, b) => a - b)
-  const acknowledged = history.acknowledged.length
+  const { kept = 0, unjudged = 0 } = background ?? {}
+  const acknowledged = history.acknowledged.length + kept + unjudged
   const all = `${count(acknowledged)} acknowledged writes`
-  const unsought = inDark.unsought.filter((write) => !missing.has(write))
+  const unsought = inDark.unsought.filter((write) => !missing.has(write) && !write.background)
   const isReadAtEnd = atEnd.unreadSets + atEnd.unsought.length === 0
   const unknown = [
     ...(inDark.unreadSets > 0 || !areOfOneMoment(unsought)
       ? [`Not all writes could be looked for without ${zone}.`]
       : []),
     ...(isReadAtEnd ? [] : [unreadAtEnd(history.records, stoppedNs)]),
+    ...unjudgedSentences(background),
   ].map((text): Doubt => ({ kind: 'unread-writes', text }))
   for (const text of alteredSentences(missedWrites(history.records, missing)))
     unknown.push({ kind: 'altered-writes', text })
   const [firstAtMs] = times
   if (firstAtMs === undefined) {
-    const loss = isReadAtEnd ? { loss: { acknowledged, lost: 0, lostMs: 0 } } : {}
+    const loss = isReadAtEnd && unjudged === 0 ? { loss: { acknowledged, lost: 0, lostMs: 0 } } : {}
     return { wrong: [], unknown, summary: `None of ${all} was lost.`, ...loss }
   }
   const lastAtMs = times.at(-1) ?? firstAtMs
@@ -151,7 +162,7 @@ function evaluateLoss(
   const how = cameBack ? `missing until ${zone} was back` : 'lost'
   const goal =
     rpoMs === 0 ? '' : `, from a span of ${formatDuration(lostMs)} (goal: ${formatDuration(rpoMs)})`
-  const summary = `${count(times.length)} of ${all} ${times.length === 1 ? 'was' : 'were'} ${how}${goal}.`
+  const summary = `${unjudged > 0 ? 'At least ' : ''}${count(times.length)} of ${all} ${times.length === 1 ? 'was' : 'were'} ${how}${goal}.`
   if (history.acknowledged.every(({ doneNs }) => doneNs / 1e6 >= firstAtMs)) {
     unknown.push({
       kind: 'loss-unbounded',

@@ -29,6 +29,8 @@ export function evaluateTrial(record: TrialRecord): TrialVerdict {
     course,
     history: new TrialHistory(clients.operations, clients.readsMayLag, plan.hasOneWriter),
     earlierWrites: record.earlierWrites,
+    load: clients.load,
+    background: clients.background,
     clockUncertaintyNs: clients.end?.clockUncertaintyNs ?? Infinity,
     problems: second.wrong,
     doubts: [...doubtsAbout(record), ...second.unknown],

@@ -10,6 +10,8 @@ const OF_LOAD: Readonly<Record<Doubt['kind'], boolean>> = {
   'no-last-review': true,
   'client-lost': true,
   'client-starved': true,
+  // It names its cause itself.
+  'own-limit': false,
   unrecorded: true,
   'clock-unknown': true,
   'no-pinned-writer': false,

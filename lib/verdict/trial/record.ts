@@ -1,6 +1,7 @@
 import type { ServiceWindow } from '../checkers/interruption.ts'
 import type { ApplicationRequests } from '../../base/model/application.ts'
 import type { OperationRecord } from '../../base/model/operation.ts'
+import type { BackgroundWrites, LoadFacts } from '../../base/model/rate.ts'
 import type { Cause, Risk } from '../../base/model/risk.ts'
 import type { Displacement, Restart, ZoneTest, ZoneTrial } from '../../base/model/zone-trial.ts'
 import type { VolumeSeries } from '../harm.ts'
@@ -19,7 +20,10 @@ export interface TrialRecord {
   /** How earlier trials have gathered pods in the zone, which may explain an outage. */
   readonly gathered: readonly Cause[]
   readonly course: TrialCourse
-  readonly clients: ClientsRecord & { readonly readsMayLag: boolean }
+  readonly clients: ClientsRecord & { readonly readsMayLag: boolean } & Pick<
+      ClientsFacts,
+      'load' | 'background'
+    >
   readonly pinnedWriter?: PinnedWriter | undefined
   readonly application?: ApplicationRecord | undefined
   readonly earlierWrites?: EarlierWrites | undefined
@@ -75,6 +79,8 @@ export interface TrialPlan extends Pick<
   readonly hasPrimary: boolean
   /** Acknowledged writes of this age may be lost; 0: none. */
   readonly rpoMs: number
+  /** The goal `p99`. */
+  readonly p99Ms?: number
   /** The zone stays dark for at least this long, unless the database has failed already. */
   readonly holdMs: number
   /** The zone must be back this long after the injection. A trial that has not decided by then is unknown. */
@@ -143,6 +149,8 @@ export interface ClientsFacts {
   readonly clockUncertaintyNs: number
   /** Absent if no earlier trial left writes in this deployment, or if this one broke off. */
   readonly earlierWrites?: EarlierWrites | undefined
+  readonly load?: LoadFacts | undefined
+  readonly background?: BackgroundWrites | undefined
   /** Failures of the service that the history doesn't show. */
   readonly problems?: readonly Problem[]
   /** Other reasons why the trial can't prove survival. */

@@ -61,12 +61,20 @@ export class TrialHistory {
       .reduce((first, { dueNs }) => Math.min(first, dueNs - CLOCK_MARGIN_NS), nowNs)
   }
 
-  /** @param returned counts too, from when its client is back */
-  service(zones: readonly string[], window: ServiceWindow, returned?: ReturnedZone): Service {
-    const due = [
+  /**
+   * @param returned counts too, from when its client is back
+   * @param change is applied to the operations before they are judged
+   */
+  service(
+    zones: readonly string[],
+    window: ServiceWindow,
+    returned?: ReturnedZone,
+    change = (due: OperationRecord[]): OperationRecord[] => due,
+  ): Service {
+    const due = change([
       ...this.#due(zones, window.fromNs, window.untilNs),
       ...(returned ? this.#sinceReturn(returned, window) : []),
-    ]
+    ])
     const { isBehind, isStale } = this.#staleness(zones, window)
     const writes = due.filter(isClientWrite)
     const reads = due.filter(({ kind, latest }) => kind !== 'insert' && !latest)
@@ -87,7 +95,7 @@ export class TrialHistory {
   }
 
   unrecordedSince(sinceNs: number): OperationRecord[] {
-    return this.records.filter((one) => one.dueNs >= sinceNs && !isRecorded(one))
+    return this.records.filter((one) => one.dueNs >= sinceNs && !isRecorded(one) && !one.background)
   }
 
   /** For how long a zone's reads did not show the writes of the other zones. */
@@ -128,10 +136,15 @@ export class TrialHistory {
     { fromNs, untilNs }: Omit<ServiceWindow, 'steadyNs'>,
     graceNs: number = SHOWS_WITHIN_NS,
   ): MissingWrites {
-    const reads = this.#due(zones, fromNs, untilNs).filter(
+    const reads = dueIn(this.records, zones, fromNs, untilNs).filter(
       (read) => isAnsweredRead(read) && this.#asksForLatest(read),
     )
-    return findMissingWrites(this.acknowledged, reads, graceNs, this.#hasOneWriter)
+    // Until the last reads, the background load reads only a sample of its sets.
+    const read = new Set(reads.map(({ key }) => key))
+    const sought = this.acknowledged.filter(
+      ({ background, key }) => !background || untilNs === Infinity || read.has(key),
+    )
+    return findMissingWrites(sought, reads, graceNs, this.#hasOneWriter)
   }
 
   /** What the reads after the end of the load did not show. */
@@ -207,11 +220,21 @@ export class TrialHistory {
     return latest === true || !this.readsMayLag
   }
 
+  /** The operations that show the service. */
   #due(zones: readonly string[], fromNs: number, untilNs: number): OperationRecord[] {
-    return this.records.filter(
-      ({ zone, dueNs }) => dueNs >= fromNs && dueNs < untilNs && zones.includes(zone),
-    )
+    return dueIn(this.records, zones, fromNs, untilNs).filter(({ background }) => !background)
   }
+}
+
+function dueIn(
+  records: readonly OperationRecord[],
+  zones: readonly string[],
+  fromNs: number,
+  untilNs: number,
+): OperationRecord[] {
+  return records.filter(
+    ({ zone, dueNs }) => dueNs >= fromNs && dueNs < untilNs && zones.includes(zone),
+  )
 }
 
 /** A write that is pinned to one server says nothing about the service. */

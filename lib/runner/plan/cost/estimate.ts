@@ -13,6 +13,8 @@ export interface Usage {
   readonly launches: number
   /** The time during which AWS FIS breaks volumes. */
   readonly experimentMinutes: number
+  /** What the stated rates send between zones. */
+  readonly loadGib?: number
   readonly region?: string
   /** As the API server reports it: `v1.36.3-eks-1a2b3c4`. */
   readonly kubernetesVersion?: string | undefined
@@ -62,6 +64,7 @@ export function estimateCost(usage: Usage, prices: Prices, now: Date = new Date(
   const gib = sum(usage.volumes.map((volume) => volume.gib))
   const dearest = Math.max(0, ...usage.nodes.map((type) => instanceUsd(type)))
   const root = volumeUsd(assumptions.rootVolumeType, assumptions.rootVolumeGib)
+  const crossZoneGib = assumptions.crossZoneGibPerHour * hours + (usage.loadGib ?? 0)
   const added: CostItem[] = [
     {
       text: `${usage.volumes.length} volumes, ${gib} GiB`,
@@ -76,8 +79,8 @@ export function estimateCost(usage: Usage, prices: Prices, now: Date = new Date(
       usd: usage.experimentMinutes * usd.experimentMinute,
     },
     {
-      text: `${round(assumptions.crossZoneGibPerHour * hours)} GiB between zones`,
-      usd: assumptions.crossZoneGibPerHour * hours * usd.crossZoneGib,
+      text: `${round(crossZoneGib)} GiB between zones`,
+      usd: crossZoneGib * usd.crossZoneGib,
     },
   ]
   const meanwhile: CostItem[] = [

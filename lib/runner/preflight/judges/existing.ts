@@ -3,7 +3,7 @@ import { isSubset } from '../../../cluster/manifests/workload/selectors.ts'
 import { type ExistingDatabase, POWER_CUT_WARNING } from '../../../base/model/existing-database.ts'
 import type { TargetDescription, Zone } from '../../../base/model/target.ts'
 import { existingPods } from '../../../discovery/existing/existing-pods.ts'
-import type { Consent } from '../consent.ts'
+import { allowsRate, type Consent } from '../consent.ts'
 import type { ExistingFact } from '../facts.ts'
 import { judgePulls } from './pulls.ts'
 import { EDIT_CONSENT } from '../../../base/model/safety-rules.ts'
@@ -19,18 +19,26 @@ export function readExisting(
   )
 }
 
-/** Refuses the running databases that the consent doesn't name. */
+/** Refuses the running databases that the consent doesn't name, and a rate that it doesn't allow. */
 export function judgeDatabases(
-  existing: readonly Pick<ExistingDatabase, 'name'>[],
-  { databases = [] }: Pick<Consent, 'databases'>,
+  existing: readonly Pick<ExistingDatabase, 'name' | 'rate'>[],
+  { databases = [], allowedRates = [] }: Pick<Consent, 'databases' | 'allowedRates'>,
 ): Refusal[] {
-  return existing
+  const unnamed = existing
     .filter(({ name }) => !databases.includes(name))
-    .map(({ name }) => ({
+    .map(({ name }): Refusal => ({
       check: 'consent',
       text: `The consent does not name the database ${name}.`,
       todo: `${POWER_CUT_WARNING} If its owner agrees, add ${name} to "databases": ${EDIT_CONSENT}`,
     }))
+  const tooFast = existing
+    .filter((database) => !allowsRate(allowedRates, database))
+    .map(({ name, rate }): Refusal => ({
+      check: 'consent',
+      text: `The consent does not allow ${rate} operations a second on ${name}.`,
+      todo: `That load slows its other clients, and fills its volumes. If its owner agrees, add ${name}:${rate} to "allowedRates": ${EDIT_CONSENT}`,
+    }))
+  return [...unnamed, ...tooFast]
 }
 
 /** Refuses a database with pods that no fault reaches. It would seem to survive the loss of their zone. */

@@ -4,7 +4,7 @@ import type { ScenarioContext } from '../context.ts'
 import type { OperationGroup } from '../../../verdict/checkers/operation-groups.ts'
 import type { FaultRecord } from '../faults/fault-record.ts'
 import type { ServiceClaim } from '../../../verdict/checkers/service.ts'
-import type { Span } from '../../../verdict/checkers/starved.ts'
+import type { BackgroundWrites, LoadFacts } from '../../../base/model/rate.ts'
 import type { EarlierWrites } from '../../../verdict/trial/record.ts'
 
 /** What `underLoad` and the matchers of its clients tell each other. */
@@ -30,8 +30,8 @@ export interface CheckedClients {
   readonly records: readonly OperationRecord[]
   readonly readsMayLag: boolean
   readonly clockUncertaintyNs: number
-  /** When the lab's machine had no CPU time to spare. */
-  readonly hostBusy?: readonly Span[] | undefined
+  readonly loadFacts?: LoadFacts
+  readonly background?: BackgroundWrites | undefined
   /** On the run's clock. */
   readonly startedAtMs: number
   /** When everything was last read, on the run's clock. */

@@ -263,7 +263,9 @@ export class ClientsExpectations extends Expectations {
   #seen(phase: Phase, of: OperationGroup | undefined): readonly ZoneAvailability[] {
     const { clockUncertaintyNs, records } = this.#clients
     const phases = [phase]
-    const only = records.filter((record) => isOf(record, of) && record.error !== NO_RECORD)
+    const only = records.filter(
+      (record) => isOf(record, of) && record.error !== NO_RECORD && !record.background,
+    )
     return checkAvailability(only, { clockUncertaintyNs, phases, expectations: [] }).evidence.zones
   }
 
@@ -280,14 +282,14 @@ export class ClientsExpectations extends Expectations {
     const what = only === '' ? verb : `${verb} (${only})`
     const step = `${what} in ${claim.zones.join(', ')}`
     await this.check([`clients ${what}`, step], AvailabilityError, () => {
-      const { records, clockUncertaintyNs, hostBusy } = this.#clients
+      const { records, clockUncertaintyNs, loadFacts } = this.#clients
       const phases = this.#clients.phases(
         claim.fromHeal ?? ['recovering', 'after'].includes(claim.phase ?? ''),
       )
       const judgement = nameBrokenLimits(claim, given, (one) =>
         checkService(records, one, {
           clockUncertaintyNs,
-          hostBusy,
+          load: loadFacts,
           phases,
           gaveUpNs: notes?.gaveUp?.atNs,
         }),

@@ -1,51 +1,50 @@
 import { randomInt } from 'node:crypto'
 import { availableParallelism } from 'node:os'
+import { PreflightError } from '../../../base/model/errors.ts'
+import { DEFAULT_RATE_PER_ZONE } from '../../../base/model/rate.ts'
+import { formatDuration } from '../../../base/std/text.ts'
 import { RATE_EVIDENCE } from '../../../base/model/scenario.ts'
 import { NOTICE } from '../../../base/model/timeline.ts'
 import type { Schedule } from '../../../base/model/operation.ts'
-import { agendaOf, operationsOf, ordersOf, slotCount } from '../../../traffic/workloads/agenda.ts'
+import { agendaOf, operationsOf, type Orders, ordersOf } from '../../../traffic/workloads/agenda.ts'
 import { bankNames } from '../../../traffic/workloads/bank.ts'
-import { finalReads, type ReadsPace, readsOfSets } from '../../../traffic/workloads/last-reads.ts'
-import type { LoadPlan, SetRead } from '../../../traffic/workloads/load-plan.ts'
+import { type LaterReads, laterReads } from '../../../traffic/workloads/last-reads.ts'
+import { WORKLOADS } from '../../../traffic/workloads/workloads.ts'
+import type { LoadPlan } from '../../../traffic/workloads/load-plan.ts'
 import { DEFAULT_READ_SHARE } from '../../../traffic/workloads/set.ts'
 import type { ScenarioContext } from '../context.ts'
 import { givenMs } from '../../../base/model/call-options.ts'
 import { ID_RANGES } from '../../../base/model/statements.ts'
 import type { LoadParams } from './clients-options.ts'
+import type { StatedRate } from './stated-rate.ts'
 
 /** A load, and the last reads after it was stopped. */
-export interface ClientsLoad {
+export interface ClientsLoad extends LaterReads {
   readonly plan: LoadPlan
-  /** The factor by which the lab has lowered the rate; 1 if it has not. */
+  /** Those of the background load too. */
+  readonly orders: readonly Orders[]
+  /** The factor by which the rate is below the default; 1 if it is not. */
   readonly slowdown: number
   /** Each call continues the schedules of the call before. */
   readonly lastReads: (nowMs: number) => readonly Schedule[]
-  /**
-   * Continues them with each of these reads once. With each call, another zone reads first.
-   *
-   * @param repeats how often they have failed. They get slower each time, because their rate may be to blame.
-   */
-  readonly readsOf: (
-    reads: readonly SetRead[],
-    nowMs: number,
-    repeats?: number,
-  ) => readonly Schedule[]
+  /** The rest of a stated rate. */
+  readonly background?: LaterReads & { readonly plan: LoadPlan }
 }
 
-const DEFAULT_RATE_PER_SECOND = 20
 /** The lab and three idle servers of Cassandra take half of a slow core, and the default rate takes the rest. */
 const ONE_CORE_SLOWDOWN = 4
 const DEFAULT_AT_MOST_MS = 30 * 60_000
 /** Half of the reads of a `set` show which ids are there. The others show how far replicas lag. */
 const LAGGING_READ_SHARE = 0.1
-/** The delay until the last reads, because the agents have to receive their schedules first. */
-const FINAL_READS_AFTER_MS = 2000
-const MOST_HALVINGS = 3
+/** A load that ends by itself after a shorter time would not last for a fault and its hold. */
+const SHORTEST_AT_STATED_RATE_MS = 15 * 60_000
 
 interface LoadTarget {
   /** See `newLoadName`. */
   readonly name: string
   readonly zones: readonly string[]
+  /** With the name for its background load. */
+  readonly rate?: (StatedRate & { readonly name: string }) | undefined
   readonly latestShare: number
   /** Set for an application that takes no test data. */
   readonly onlyReads?: boolean | undefined
@@ -62,54 +61,67 @@ export function loadOf(
   target: LoadTarget,
 ): ClientsLoad {
   const { run, control } = context
-  const {
-    name,
-    zones,
-    latestShare,
-    mostOperations = Infinity,
-    hasOwnLoad: isOneByOne = false,
-  } = target
-  const slowdown = chooseSlowdown(context, params)
-  const ratePerSecond = params.ratePerSecond ?? DEFAULT_RATE_PER_SECOND / slowdown
-  const plan: LoadPlan = {
-    ...workloadOf(params, target, slowdown),
-    seed: `${run.seed}/${control.info.id}`,
-    name,
-    clients: zones.map((zone) => ({ process: `${name}-${zone}`, zone })),
-    durationMs: Math.min(
-      durationMsOf(params),
-      (1000 * mostOperations) / zones.length / ratePerSecond,
-    ),
-    ratePerSecond,
-    latestShare,
-    ...(params.readShare === undefined ? {} : { readShare: params.readShare }),
+  const { name, zones, rate, mostOperations = Infinity, hasOwnLoad = false } = target
+  const slowdown = rate ? slowdownFor(rate, params) : chooseSlowdown(context, params)
+  const ratePerSecond = params.ratePerSecond ?? DEFAULT_RATE_PER_ZONE / slowdown
+  const rest = (rate?.perZone ?? 0) - ratePerSecond
+  const idsLastMs = (1000 * mostOperations) / zones.length / Math.max(ratePerSecond, rest)
+  if (rate && idsLastMs < Math.min(durationMsOf(params), SHORTEST_AT_STATED_RATE_MS)) {
+    throw new PreflightError(
+      `At ${rate.total} operations a second, the ids of your statements would last only ${formatDuration(idsLastMs)}.`,
+      { hint: 'Use a wider idType, such as bigint, or a lower rate.' },
+    )
   }
-  let [firstIndex, turns] = [slotCount(plan), 0]
-  const next = (nowMs: number, make: (pace: ReadsPace) => Schedule[]): Schedule[] => {
-    const schedules = make({ firstIndex, startMs: nowMs + FINAL_READS_AFTER_MS, isOneByOne })
-    firstIndex += Math.max(0, ...schedules.map(({ operations }) => operations.length))
-    return schedules
+  const planOf = (
+    own: string,
+    perSecond: number,
+    shape: ReturnType<typeof workloadOf>,
+  ): LoadPlan => ({
+    ...shape,
+    seed: `${run.seed}/${control.info.id}`,
+    name: own,
+    clients: zones.map((zone) => ({ process: `${own}-${zone}`, zone })),
+    durationMs: Math.min(durationMsOf(params), idsLastMs),
+    ratePerSecond: perSecond,
+    latestShare: target.latestShare,
+    ...(params.readShare === undefined ? {} : { readShare: params.readShare }),
+  })
+  const plan = planOf(name, ratePerSecond, workloadOf(params, target, slowdown))
+  // There are many small sets to read, but a rate that the scenario has set is never exceeded.
+  const isFaster = plan.workload === 'set' && (params.ratePerSecond ?? rate) === undefined
+  const reads = laterReads(plan, {
+    isOneByOne: hasOwnLoad,
+    readsPerSecond: (isFaster ? 2 : 1) * ratePerSecond,
+  })
+  const lastReads: ClientsLoad['lastReads'] = (nowMs) =>
+    reads.readsByAll(
+      WORKLOADS[plan.workload].lastReads?.(plan, Math.min(nowMs, plan.durationMs)) ?? [],
+      nowMs,
+    )
+  if (!rate || rest <= 0) return { plan, orders: ordersOf(plan), slowdown, ...reads, lastReads }
+  const other = {
+    ...planOf(rate.name, rest, workloadOf({}, target, 1)),
+    background: true,
+  } as const
+  // A read of a full set may cost more than the operations of the load.
+  const readsPerSecond = Math.max(ratePerSecond, rest / 2)
+  const background = {
+    plan: other,
+    ...laterReads(other, { isOneByOne: hasOwnLoad, readsPerSecond }),
   }
   return {
     plan,
+    orders: [plan, other].flatMap(ordersOf),
     slowdown,
-    lastReads: (nowMs) => {
-      // There are many small sets to read, but a rate that the scenario has set is never exceeded.
-      const isFaster = plan.workload === 'set' && params.ratePerSecond === undefined
-      const readsPerSecond = (isFaster ? 2 : 1) * ratePerSecond
-      const untilMs = Math.min(nowMs, plan.durationMs)
-      return next(nowMs, (pace) => finalReads(plan, untilMs, { ...pace, readsPerSecond }))
-    },
-    readsOf: (reads, nowMs, repeats = 0) => {
-      const first = turns % zones.length
-      const clients = [...plan.clients.slice(first), ...plan.clients.slice(0, first)]
-      turns += 1
-      const readsPerSecond = ratePerSecond / 2 ** Math.min(repeats, MOST_HALVINGS)
-      return next(nowMs, (pace) =>
-        readsOfSets({ ...plan, clients }, reads, { ...pace, readsPerSecond }),
-      )
-    },
+    ...reads,
+    lastReads,
+    background,
   }
+}
+
+/** A fixed number of sets keeps the default rate, as on one core. */
+function slowdownFor({ perZone }: StatedRate, { sets }: LoadParams): number {
+  return sets === undefined ? Math.max(1, DEFAULT_RATE_PER_ZONE / perZone) : 1
 }
 
 /**
@@ -122,8 +134,8 @@ function chooseSlowdown(
 ): number {
   const isFixed = ratePerSecond !== undefined || sets !== undefined
   if (isFixed || run.target.kind !== 'lab' || availableParallelism() > 1) return 1
-  const lowered = DEFAULT_RATE_PER_SECOND / ONE_CORE_SLOWDOWN
-  const text = `The lab has only one core, so each zone sends ${lowered} operations a second in place of ${DEFAULT_RATE_PER_SECOND}.`
+  const lowered = DEFAULT_RATE_PER_ZONE / ONE_CORE_SLOWDOWN
+  const text = `The lab has only one core, so each zone sends ${lowered} operations a second in place of ${DEFAULT_RATE_PER_ZONE}.`
   run.timeline.emit({ kind: NOTICE, text })
   const data = { ratePerSecond: lowered }
   control.evidence({ check: RATE_EVIDENCE, verdict: 'true', summary: text, data })
@@ -141,7 +153,10 @@ function workloadOf(
   // A slower load reads as often, so that it measures the downtime of reads as finely.
   return {
     workload,
-    readShare: slowdown * (latestShare > 0 ? LAGGING_READ_SHARE : DEFAULT_READ_SHARE),
+    readShare: Math.min(
+      0.5,
+      slowdown * (latestShare > 0 ? LAGGING_READ_SHARE : DEFAULT_READ_SHARE),
+    ),
   }
 }
 

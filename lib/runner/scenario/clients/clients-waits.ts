@@ -19,7 +19,7 @@ import type { CheckedClients } from './checked-clients.ts'
 import { TrialHistory } from '../../../verdict/trial/trial-history.ts'
 
 type RunningClients = Pick<CheckedClients, 'context' | 'nowNs' | 'recordsSoFar' | 'phases'> &
-  Partial<Pick<CheckedClients, 'readsMayLag'>>
+  Partial<Pick<CheckedClients, 'readsMayLag' | 'loadFacts'>>
 
 /** `untilServed` waits no longer than this for the next reads to be due. */
 const NEXT_DUE_WITHIN_NS = 15e9
@@ -45,14 +45,14 @@ export async function untilServed(
   },
 ): Promise<void> {
   const { what, agents, operations } = wait
-  const before = agents.map((agent) => acknowledgedBy(agent))
+  const before = agents.map((agent) => acknowledgedBy(agent, wait.plan))
   const orders = ordersOf(wait.plan).filter(({ zone }) => agents.some((one) => one.zone === zone))
   const fromNs = clients.nowNs()
   const earliestNs = whenAllGroupsWereDue(orders, fromNs)
   const limitMs = budgetMs('clientsServed') * wait.slowdown
   try {
     await until({ what, budget: 'clientsServed', budgetMs: limitMs }, () => {
-      const counts = agents.map((agent, at) => acknowledgedBy(agent) - (before[at] ?? 0))
+      const counts = agents.map((agent, at) => acknowledgedBy(agent, wait.plan) - (before[at] ?? 0))
       const isDone = counts.every((count) => count >= operations) && clients.nowNs() >= earliestNs
       return isDone || agents.map(({ zone }, at) => `${zone}: ${counts[at]}`)
     })
@@ -103,7 +103,7 @@ export async function untilSteady(
     const open = records.filter(
       ({ dueNs, error }) => error === NO_RECORD && dueNs > nowNs - REPORTED_WITHIN_NS,
     )
-    const untilNs = Math.min(nowNs, ...open.map(({ dueNs }) => dueNs))
+    const untilNs = open.reduce((first, { dueNs }) => Math.min(first, dueNs), nowNs)
     const window = { fromNs, untilNs }
     // After an expected outage, the writes alone must prove that it is over.
     const needed = records.filter(
@@ -132,12 +132,13 @@ export async function untilSteady(
   const text = `Service in ${zones.join(', ')} did not become steady within ${formatDuration(limitMs)}.`
   if (name === 'before') {
     const why = withErrors(`${text} No fault had begun.`, clients, zones, fromNs)
-    const overload = overloadUntil(clients.recordsSoFar(), clients.nowNs() - SETTLED_AFTER_NS)
+    const all = [...clients.recordsSoFar(), ...(clients.loadFacts?.background ?? [])]
+    const overload = overloadUntil(all, clients.nowNs() - SETTLED_AFTER_NS)
     if (!overload) throw new InconclusiveError(why, { mayBeLoad: true })
     const [offered, served] = [overload.offeredPerSecond, overload.servedPerSecond].map(Math.round)
     throw new InconclusiveError(
       `The database served ${served} of ${offered} operations a second, with a median latency of ${formatDuration(overload.medianMs)}. ${why}`,
-      { hint: 'Lower ratePerSecond, or give the servers more CPU.', mayBeLoad: true },
+      { hint: 'Lower the rate, or give the servers more CPU.', mayBeLoad: true },
     )
   }
   clients.context.run.timeline.emit({
@@ -159,7 +160,8 @@ function withErrors(
   return [text, ...commonErrorsIn(records)].join(' ')
 }
 
-/** The number of acknowledged operations in the agent's last report. */
-function acknowledgedBy({ status }: RemoteAgent): number {
-  return (status?.clients ?? []).reduce((sum, { counts }) => sum + counts.ok, 0)
+/** The number of acknowledged operations in the agent's last report, without the background load. */
+function acknowledgedBy({ status }: RemoteAgent, { clients }: LoadPlan): number {
+  const own = status?.clients.find(({ process }) => clients.some((one) => one.process === process))
+  return own?.counts.ok ?? 0
 }

@@ -1,13 +1,14 @@
 import type { AgentFleet, ZoneHistory } from '../../../traffic/agent/remote/fleet.ts'
 import type { RemoteAgent } from '../../../traffic/agent/remote/remote-agent.ts'
-import { ordersOf } from '../../../traffic/workloads/agenda.ts'
-import type { SetRead } from '../../../traffic/workloads/load-plan.ts'
 import { ledgerAsSet } from '../../../verdict/checkers/bank.ts'
 import type { Phase } from '../../../verdict/checkers/phases.ts'
 import { TrialHistory } from '../../../verdict/trial/trial-history.ts'
 import { APPLICATION } from '../../../base/model/application.ts'
 import { InconclusiveError } from '../../../base/model/errors.ts'
-import type { GivenReceipt, OperationRecord, Schedule } from '../../../base/model/operation.ts'
+import type { OperationRecord } from '../../../base/model/operation.ts'
+import type { BackgroundWrites, LoadFacts } from '../../../base/model/rate.ts'
+import { offTheClock } from '../../../base/std/deadline.ts'
+import { ClientsReads } from './clients-reads.ts'
 import type { ClientsLoad } from './clients-load.ts'
 import { awayZones } from './away-zones.ts'
 import { clockUncertaintyNs } from './clock-uncertainty.ts'
@@ -23,9 +24,8 @@ import { CLIENTS_CALLS, type LoadParams, type OptionsFor } from './clients-optio
 import { untilServed, untilSteady } from './clients-waits.ts'
 import type { KeptWrites } from './earlier-writes.ts'
 import { watchHost } from './host-watch.ts'
-import { sendLastReads } from './last-reads.ts'
 import { tellMissedReceipts } from './missed-receipts.ts'
-import { mapRecords, withLinesOfErrors, withReusedReceiptsMissed } from './own-load-records.ts'
+import { mapRecords, withLinesOfErrors } from './own-load-records.ts'
 import { timeLimitMs } from '../../worker/assertions/time-limit.ts'
 import { resolveZones, type ZoneLike } from '../zones.ts'
 import { printAs } from '../../worker/details/printed-form.ts'
@@ -46,13 +46,11 @@ export class Clients {
   readonly #database: Installed['database']
   readonly #places: Installed['places']
   readonly #kept: Installed['kept']
-  /** The sets of earlier loads that they have read. */
-  readonly #otherSets = new Set<string>()
+  readonly #reads: ClientsReads
   readonly #bundled: Installed['bundled']
   /** @internal Set by `underLoad`. */
   notes: LoadNotes | undefined
-  /** @internal Set by `start()`. */
-  hostBusy: CheckedClients['hostBusy']
+  #hostBusy: LoadFacts['busy'] | undefined
   /** @internal Set by `stop()`. */
   earlierWrites: CheckedClients['earlierWrites']
   #histories: readonly ZoneHistory[] | undefined
@@ -72,7 +70,7 @@ export class Clients {
       const { fleet, load, database } = installed
       const clients = new Clients(context, installed)
       context.atEnd(() => clients.#close())
-      await fleet.load(ordersOf(load.plan), database.access)
+      await fleet.load(load.orders, database.access)
       await setUpFor(context, installed)
       await fleet.passReceipts()
       return clients
@@ -81,8 +79,9 @@ export class Clients {
 
   private constructor(
     context: ScenarioContext,
-    { fleet, load, database, places, bundled, kept }: Installed,
+    { fleet, load, database, places, bundled, kept, facts }: Installed,
   ) {
+    this.#reads = new ClientsReads({ fleet, load, database, bundled, facts }, () => this.nowNs())
     this.#bundled = bundled
     this.context = context
     this.#places = places
@@ -114,7 +113,7 @@ export class Clients {
 
   async #start(atRunNs?: number): Promise<void> {
     await this.#step('start the clients', () => this.#fleet.start(atRunNs, awayZones(this)))
-    this.hostBusy ??= watchHost(this)
+    this.#hostBusy ??= watchHost(this)
     this.#folder ??= nextHistoryFolder(this.context, this.subject)
     this.context.run.timeline.emit({
       kind: 'clients.started',
@@ -184,19 +183,7 @@ export class Clients {
 
   /** @internal All operations that were due until now. One that isn't reported yet has no record. */
   recordsSoFar(): readonly OperationRecord[] {
-    return (this.#histories ?? this.#historiesSoFar()).flatMap(({ records }) => records)
-  }
-
-  #historiesSoFar(): ZoneHistory[] {
-    const histories = this.#ownHistories()
-    return this.#bundled.load === undefined ? histories : withReusedReceiptsMissed(histories)
-  }
-
-  #ownHistories(): ZoneHistory[] {
-    const histories = this.#fleet.histories()
-    if (this.#otherSets.size === 0) return histories
-    const isOwn = ({ key }: OperationRecord): boolean => !this.#otherSets.has(key)
-    return mapRecords(histories, (records) => records.filter(isOwn))
+    return (this.#histories ?? this.#reads.histories()).flatMap(({ records }) => records)
   }
 
   /** @internal The time since the clients' start, as in their records. */
@@ -213,13 +200,16 @@ export class Clients {
   async stop(): Promise<void> {
     if (this.#histories) return
     const seen = await this.endLoad()
+    // A trial does the rest after its repeated reads, and for its whole deployment.
+    const isTrial = this.context.control.info.options.eachZone
     await this.#step('read everything for the last time', async () => {
       await this.context.seams.beforeLastReads(this.context, seen)
       await this.#readEverything()
+      if (!isTrial) await this.#readBackground(this.#kept)
+      await this.#conclude()
       tellStaleness(this)
     })
-    // A trial does this after its repeated reads, and for its whole deployment.
-    if (this.context.control.info.options.eachZone) return
+    if (isTrial) return
     this.earlierWrites = await this.lookForEarlierWrites(
       this.#kept,
       new TrialHistory(this.records.map(ledgerAsSet), this.readsMayLag, false),
@@ -238,52 +228,55 @@ export class Clients {
     return kept.afterLoad(
       history,
       { zones, stoppedNs, startedAtMs },
-      (reads, receipts) => this.#readOtherSets(reads, receipts),
+      (reads, receipts) =>
+        this.#step('read the sets of earlier clients', () =>
+          this.#reads.readOtherSets(reads, receipts),
+        ),
       (missed) => tellMissedReceipts(context, missed, 0),
     )
   }
 
   /** @internal Reads everything once more, after `stop()`. The histories then have these reads too. */
   readAgain(): Promise<void> {
-    return this.#step('read everything again', () => this.#readEverything())
+    return this.#step('read everything again', async () => {
+      await this.#readEverything()
+      await this.#conclude()
+    })
   }
 
-  /**
-   * Reads sets of earlier loads, each one once, after all other reads. The histories don't get these
-   * reads, because they lack the inserts.
-   */
-  async #readOtherSets(
-    reads: readonly SetRead[],
-    receipts: readonly GivenReceipt[],
-  ): Promise<readonly OperationRecord[]> {
-    const keys = reads.map(({ key }) => key)
-    for (const key of keys) this.#otherSets.add(key)
-    await this.#fleet.passReceipts(receipts)
-    const fromNs = this.nowNs()
-    await this.#step('read the sets of earlier clients', () =>
-      this.#send(this.#load.readsOf(reads, fromNs / 1e6)),
+  /** @internal Looks for the writes of a trial's background load, once no old primary answers any more. */
+  async readBackground(kept: KeptWrites): Promise<void> {
+    if (!this.#load.background) return
+    await this.#readBackground(kept)
+    await this.#conclude()
+  }
+
+  async #readBackground({ receipts }: KeptWrites): Promise<void> {
+    if (!this.#load.background) return
+    // A scenario's time limit doesn't know how many writes there are.
+    await this.#step('look for the writes of the background load', () =>
+      offTheClock(() => this.#reads.readBackground(receipts)),
     )
-    const records = this.#fleet.histories().flatMap((history) => history.records)
-    return records.filter(({ dueNs, key }) => dueNs >= fromNs && keys.includes(key))
   }
 
-  async #send(schedules: readonly Schedule[]): Promise<void> {
-    await this.#fleet.load(schedules, this.#database.access)
-    await this.#fleet.start()
-    await this.#fleet.allDone()
-    await this.#fleet.stop()
+  /** @internal */
+  get background(): BackgroundWrites | undefined {
+    return this.#reads.background
   }
 
-  async #readEverything(): Promise<void> {
-    await this.#fleet.passReceipts()
+  /** @internal */
+  get loadFacts(): LoadFacts {
+    return this.#reads.loadFacts(this.#hostBusy)
+  }
+
+  #readEverything(): Promise<void> {
     this.#lastReadsAtMs = runNowNs(this.context) / 1e6
-    const reader = {
-      nowNs: () => this.nowNs(),
-      records: () => this.#ownHistories().flatMap(({ records }) => records),
-      send: (schedules: readonly Schedule[]) => this.#send(schedules),
-    }
-    await sendLastReads(reader, this.#load)
-    const histories = await withLinesOfErrors(this.#historiesSoFar(), this.#bundled)
+    return this.#reads.readLogged()
+  }
+
+  /** Completes the histories with all reads so far, and writes them. */
+  async #conclude(): Promise<void> {
+    const histories = await withLinesOfErrors(this.#reads.histories(), this.#bundled)
     // Any database may take as long to show a write as one with several writers.
     const all = new TrialHistory(
       histories.flatMap(({ records }) => records),
@@ -375,20 +368,26 @@ export class Clients {
     return phasesOf(phaseEvents(this.context), { fromMs, untilMs }, endsAtReturn)
   }
 
-  async #step(text: string, work: () => Promise<unknown>): Promise<void> {
-    await this.context.run.timeline.span('step', { subject: this.subject, text }, work)
+  #step<Result>(text: string, work: () => Promise<Result>): Promise<Result> {
+    return this.context.run.timeline.span('step', { subject: this.subject, text }, work)
   }
 
   /** Keeps the histories also of a scenario that failed before its `stop()`. */
   async #close(): Promise<void> {
     this.#fleet[Symbol.dispose]()
-    if (!this.#histories && this.#fleet.isStarted) await this.#write(this.#historiesSoFar())
+    if (!this.#histories && this.#fleet.isStarted) await this.#write(this.#reads.histories())
   }
 
   #write(histories: readonly ZoneHistory[]): Promise<void> {
     const { context, subject } = this
     const below = this.#folder ?? nextHistoryFolder(context, subject)
-    return writeHistories(context, { subject, below }, histories, this.#fleet.agents)
+    return writeHistories(
+      context,
+      { subject, below },
+      histories,
+      this.#fleet.agents,
+      this.loadFacts,
+    )
   }
 
   /** The checks that `expect()` offers. */

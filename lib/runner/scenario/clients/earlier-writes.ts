@@ -63,7 +63,7 @@ export class KeptWrites {
     const lost = new Set(missing)
     const others = otherRowsIn(history.records)
     const { kept = [], altered = [] } = Object.groupBy(
-      history.acknowledged.filter((write) => !lost.has(write)),
+      history.acknowledged.filter((write) => !lost.has(write) && !write.background),
       ({ value = '' }) => (others.get(value)?.isAltered ? 'altered' : 'kept'),
     )
     this.#altered += altered.length
@@ -77,6 +77,11 @@ export class KeptWrites {
       if (writes.some(({ transfer }) => transfer)) this.#ledgers.add(key)
     }
     return earlier
+  }
+
+  /** Those of the earlier loads' writes. A later write that gets one of them proves a loss. */
+  get receipts(): string[] {
+    return receiptsIn([...this.#idsBySet.values()].flat()).map(({ receipt }) => receipt)
   }
 
   /** Forgets the lost ids, so that only one load fails for them. */

@@ -15,5 +15,5 @@ test('only the times without spare CPU are noted', () => {
     times.sys += 2000 - idleMs
     vi.advanceTimersByTime(2000)
   }
-  expect(watch.busy).toEqual([{ fromNs: 2e9, untilNs: 4e9 }])
+  expect(watch.busy).toEqual([{ of: 'host', fromNs: 2e9, untilNs: 4e9 }])
 })

@@ -1,5 +1,5 @@
 import { cpus } from 'node:os'
-import type { Span } from '../../../verdict/checkers/starved.ts'
+import type { BusySpan } from '../../../base/model/rate.ts'
 import type { CheckedClients } from './checked-clients.ts'
 
 const EVERY_MS = 2000
@@ -15,7 +15,7 @@ interface Sample {
 /** @returns a list that grows until the scenario ends; undefined unless the database runs on this machine */
 export function watchHost(
   clients: Pick<CheckedClients, 'context' | 'nowNs'>,
-): readonly Span[] | undefined {
+): readonly BusySpan[] | undefined {
   const { context } = clients
   if (context.run.target.kind !== 'lab') return undefined
   const watch = new HostWatch(() => clients.nowNs())
@@ -25,7 +25,7 @@ export function watchHost(
 
 /** Notes when the lab's machine has no CPU time to spare. Its servers and clients all share that. */
 export class HostWatch implements Disposable {
-  readonly busy: Span[] = []
+  readonly busy: BusySpan[] = []
   readonly #timer: NodeJS.Timeout
 
   /** @param nowNs the clients' clock */
@@ -39,7 +39,7 @@ export class HostWatch implements Disposable {
     this.#timer = setInterval(() => {
       const now = sample()
       if (now.idleMs - last.idleMs < (1 - BUSY_SHARE) * (now.allMs - last.allMs))
-        this.busy.push({ fromNs: last.atNs, untilNs: now.atNs })
+        this.busy.push({ of: 'host', fromNs: last.atNs, untilNs: now.atNs })
       last = now
     }, EVERY_MS).unref()
   }

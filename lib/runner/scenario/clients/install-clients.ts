@@ -13,6 +13,9 @@ import { banksOf, type ClientsLoad, largestSet, loadOf, newLoadName } from './cl
 import type { LoadParams } from './clients-options.ts'
 import { KeptWrites } from './earlier-writes.ts'
 import { chooseOwnLoad } from './own-load.ts'
+import { peakRateOf, sharesCores, statedRateOf } from './stated-rate.ts'
+import { DEFAULT_RATE_PER_ZONE, type LoadFacts } from '../../../base/model/rate.ts'
+import { GROUP_SPAN_MS } from '../../../traffic/workloads/set.ts'
 import { mostOperationsOf, refuseLimit } from '../../../base/model/statements.ts'
 
 /** A database that is ready for clients. */
@@ -43,6 +46,7 @@ export interface Installed {
   readonly places: CheckedClients['places']
   /** The writes of the scenario's other clients that these can read. */
   readonly kept: KeptWrites
+  readonly facts: Pick<LoadFacts, 'statedRate' | 'sharesCores'>
 }
 
 /** Starts an agent in each zone, and makes their schedules. */
@@ -53,10 +57,17 @@ export async function installClients(
 ): Promise<Installed> {
   const { run, faultContext } = context
   const deployment = await context.deployment()
-  const { loads = 0 } = deployment.memory
-  deployment.memory.loads = loads + 1
-  const loadName = newLoadName(loads)
+  const nextName = (): string => {
+    const { loads = 0 } = deployment.memory
+    deployment.memory.loads = loads + 1
+    return newLoadName(loads)
+  }
+  const loadName = nextName()
   const { ofApplication, latestShare } = prepared
+  const rate = ofApplication ? undefined : statedRateOf(context, params)
+  const wanted = resolveZones(params.zones ?? run.target.zones, run.target)
+  const perZone = rate?.perZone ?? params.ratePerSecond ?? DEFAULT_RATE_PER_ZONE
+  const peakPerSecond = peakRateOf(perZone, wanted.length)
   const access = ofApplication?.login ?? deployment.access
   const login = loginMount(access).files
   const { dataName = dataNameOf(run.id) } = prepared.access
@@ -78,30 +89,41 @@ export async function installClients(
       statements: { ...statements, loadName, zones: run.target.zones.map(({ name }) => name) },
     }),
   }
-  const database = { ...prepared, access: { ...prepared.access, dataName, login, options } }
+  const database = {
+    ...prepared,
+    access: {
+      ...prepared.access,
+      dataName,
+      login,
+      options,
+      ...(rate && { statedPerSecond: rate.perZone }),
+    },
+  }
   const fleet = await AgentFleet.install({
     ...faultContext,
     namespace: deployment.workload.namespace,
     database: bundled,
     access,
     // The zones' present nodes, because a terminated machine may have been replaced.
-    zones: await Promise.all(
-      resolveZones(params.zones ?? run.target.zones, run.target).map((name) =>
-        liveZone(context, name),
-      ),
-    ),
+    zones: await Promise.all(wanted.map((name) => liveZone(context, name))),
+    peakPerSecond,
     runNowNs: () => runNowNs(context),
   })
   const zones = fleet.agents.map(({ zone }) => zone)
   const load = loadOf(context, params, {
     name: loadName,
+    rate: rate && { ...rate, name: nextName() },
     zones,
     latestShare,
     onlyReads: ofApplication?.onlyReads,
     hasOwnLoad: file !== false,
     mostOperations: statements ? mostOperationsOf(statements) : undefined,
   })
-  if (statements) refuseLimit(statements, () => largestSet(load.plan))
+  if (statements) {
+    // All groups of the background load's sets are alike, so the first shows their size.
+    const first = load.background && { ...load.background.plan, durationMs: GROUP_SPAN_MS }
+    refuseLimit(statements, () => Math.max(largestSet(load.plan), first ? largestSet(first) : 0))
+  }
   const agents = await Promise.all(
     fleet.agents.map(async ({ zone, pod: name }) => {
       const { spec } = await run.cluster.core.readNamespacedPod({
@@ -115,7 +137,17 @@ export async function installClients(
   const place = JSON.stringify([ofApplication !== undefined, dataName, statements, file])
   const kept = context.keptWrites.get(place) ?? new KeptWrites()
   context.keptWrites.set(place, kept)
-  return { fleet, bundled, load, database, places: { agents, healedBefore }, kept }
+  const sent = load.plan.ratePerSecond + (load.background?.plan.ratePerSecond ?? 0)
+  const isShared =
+    run.target.kind === 'lab' &&
+    !ofApplication &&
+    perZone > DEFAULT_RATE_PER_ZONE &&
+    sharesCores(await deployment.pods(), deployment.workload.container)
+  const facts = {
+    ...(rate && { statedRate: Math.round(sent * zones.length) }),
+    ...(isShared && { sharesCores: true as const }),
+  }
+  return { fleet, bundled, load, database, places: { agents, healedBefore }, kept, facts }
 }
 
 /** The run's clock to the nanosecond; the timeline rounds it. */

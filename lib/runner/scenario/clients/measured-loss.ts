@@ -1,4 +1,8 @@
-import { checkDurability, type DurabilityEvidence } from '../../../verdict/checkers/durability.ts'
+import {
+  checkDurability,
+  type DurabilityEvidence,
+  unjudgedSentences,
+} from '../../../verdict/checkers/durability.ts'
 import type { Judgement } from '../../../base/model/verdict.ts'
 import { LOSS_COUNTED } from '../../../base/model/timeline.ts'
 import { BANK_ACCOUNTS, OPENING_BALANCE } from '../../../traffic/workloads/bank.ts'
@@ -30,6 +34,7 @@ export function measuredLoss(
     ...(neverRead > 0
       ? [`${neverRead} acknowledged ${neverRead === 1 ? 'id was' : 'ids were'} never looked for.`]
       : []),
+    ...unjudgedSentences(judgement.evidence),
     ...(judgement.evidence.unreadSets
       ? ['Some of the last reads got no answer, so more writes may be lost.']
       : []),
@@ -88,8 +93,9 @@ function checkerOptions(
   clients: CheckedClients,
   minAcknowledged: number,
 ): Parameters<typeof checkDurability>[1] {
-  const { clockUncertaintyNs, readsMayLag } = clients
+  const { clockUncertaintyNs, readsMayLag, background } = clients
   return {
+    background,
     clockUncertaintyNs,
     readsMayLag,
     minAcknowledged,

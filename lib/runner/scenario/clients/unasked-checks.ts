@@ -51,7 +51,7 @@ function refuseLateHarm(clients: CheckedClients, notes: LoadNotes): void {
   const { gaveUp, claims } = notes
   if (!gaveUp) return
   const { atNs: gaveUpNs, zones: spared } = gaveUp
-  const { records, clockUncertaintyNs, hostBusy } = clients
+  const { records, clockUncertaintyNs, loadFacts } = clients
   const phases = clients.phases()
   const judged = [
     ...expectedOutages(clients, notes),
@@ -60,13 +60,15 @@ function refuseLateHarm(clients: CheckedClients, notes: LoadNotes): void {
   const results = GROUPS.flatMap((group) => {
     const own = judged.filter(({ of = group }) => of === group)
     const zones = spared.filter((zone) => !own.some((claim) => claim.zones.includes(zone)))
-    const load = records.filter((one) => zones.includes(one.zone) && isOf(one, group))
+    const load = records.filter(
+      (one) => zones.includes(one.zone) && isOf(one, group) && !one.background,
+    )
     if (judgeLateHarm(load, phases, gaveUpNs, false).length === 0) return []
     // This tells the database's harm from that of a lost or starved client.
     return checkService(
       records,
       { zones, of: group },
-      { clockUncertaintyNs, hostBusy, phases, gaveUpNs },
+      { clockUncertaintyNs, load: loadFacts, phases, gaveUpNs },
     )
   })
   const told = (wanted: Verdict): string[] =>

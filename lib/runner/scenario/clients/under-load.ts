@@ -4,6 +4,7 @@ import { AvailabilityError } from '../../../base/model/errors.ts'
 import { timeLimitMs } from '../../worker/assertions/time-limit.ts'
 import { watchCalls } from '../../worker/stray-calls.ts'
 import { conclude } from '../checks.ts'
+import { untilCarried } from './stated-rate.ts'
 import type { ScenarioContext } from '../context.ts'
 import type { FaultRecord } from '../faults/fault-record.ts'
 import { awaitHealthy } from '../queries/database-expectations.ts'
@@ -75,6 +76,7 @@ class Load {
     const [clients, notes] = [this.#clients, this.#notes]
     const { control } = clients.context
     await clients.start()
+    await untilCarried(clients)
     await clients.untilSteady({ timeoutSeconds: notes.waitMs / 1000 })
     const faults = leftOpen(await this.#faultsOf(body))
     await this.#holdAndHeal(faults)

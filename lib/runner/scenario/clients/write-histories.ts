@@ -5,6 +5,7 @@ import { writeHistory } from '../../../traffic/agent/remote/history-file.ts'
 import type { RemoteAgent } from '../../../traffic/agent/remote/remote-agent.ts'
 import { APPLICATION } from '../../../base/model/application.ts'
 import type { OperationRecord } from '../../../base/model/operation.ts'
+import { LOAD_FACTS_FILE, type LoadFacts } from '../../../base/model/rate.ts'
 import { writeFileAtomic } from '../../../base/std/atomic-file.ts'
 import { slug } from '../../../base/std/ids.ts'
 import type { ScenarioContext } from '../context.ts'
@@ -25,12 +26,14 @@ export async function writeHistories(
   { subject, below }: { readonly subject: string; readonly below: string },
   histories: readonly ZoneHistory[],
   agents: readonly RemoteAgent[],
+  facts: LoadFacts,
 ): Promise<void> {
   const folder = join(run.dir, 'history', slug(control.info.id), below)
   await mkdir(folder, { recursive: true })
   for (const { zone, records } of histories) {
     await writeHistory(join(folder, `${zone}.ndjson`), records)
   }
+  await writeFileAtomic(join(folder, LOAD_FACTS_FILE), `${JSON.stringify(facts)}\n`)
   const data = {
     zones: histories.map((history) => summaryOf(history)),
     agents: agents.map(({ zone, pod, transport, clocks }) => ({

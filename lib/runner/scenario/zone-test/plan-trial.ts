@@ -41,6 +41,8 @@ export interface SurviveOptions {
 
 /** Long enough for the usual failure detectors to act. */
 const SICK_MS = 90_000
+/** Servers that are a little too slow need a while to fall behind. */
+const AT_STATED_RATE_MS = 60_000
 
 interface Setting {
   /** The zones with a usable node. */
@@ -48,7 +50,7 @@ interface Setting {
   readonly review: Pick<DatabaseReview, 'primary' | 'hasManyWriters'> & {
     readonly members: readonly Pick<Placement, 'pod' | 'zone'>[]
   }
-  readonly runOptions: Pick<RunOptions, 'goals' | 'holdMs'>
+  readonly runOptions: Pick<RunOptions, 'goals' | 'holdMs' | 'rates'>
   /** The time in the dark that this trial needs, whatever `--hold` says. */
   readonly longMs?: number
   /** What the probes need. A sick zone has no long trial that would wait for them. */
@@ -59,7 +61,7 @@ interface Setting {
 export function planTrial(
   zone: string,
   options: SurviveOptions,
-  { zones, review, runOptions: { goals, holdMs = 0 }, longMs = 0, usualHoldMs = 0 }: Setting,
+  { zones, review, runOptions: { goals, holdMs = 0, rates }, longMs = 0, usualHoldMs = 0 }: Setting,
 ): TrialPlan {
   const others = zones.filter((name) => name !== zone)
   const [next] = others
@@ -78,7 +80,13 @@ export function planTrial(
     ...(options.secondFailure && { secondFailure: options.secondFailure }),
     limitMs: goals?.rtoMs ?? limitMs ?? DEFAULT_RTO_MS,
     rpoMs: goals?.rpoMs ?? 0,
-    holdMs: Math.max(holdMs, longMs, isSick ? Math.max(SICK_MS, usualHoldMs) : 0),
+    ...(goals?.p99Ms !== undefined && { p99Ms: goals.p99Ms }),
+    holdMs: Math.max(
+      holdMs,
+      longMs,
+      rates ? AT_STATED_RATE_MS : 0,
+      isSick ? Math.max(SICK_MS, usualHoldMs) : 0,
+    ),
     hasOneWriter: review.primary !== undefined && !review.hasManyWriters,
     hasPrimary:
       !isSick && review.members.some((one) => one.pod === review.primary && one.zone === zone),

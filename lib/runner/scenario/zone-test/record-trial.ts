@@ -171,7 +171,12 @@ function clientsOf(
   const { records: operations, readsMayLag } = site.history()
   const hasEnded = stoppedNs !== undefined
   return {
-    clients: { operations, readsMayLag, ...(hasEnded && { end: site.clientsAtEnd() }) },
+    clients: {
+      operations,
+      readsMayLag,
+      ...site.load?.(),
+      ...(hasEnded && { end: site.clientsAtEnd() }),
+    },
     application: application && {
       requests: application.requests,
       pods: application.pods,

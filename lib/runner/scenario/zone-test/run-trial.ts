@@ -53,6 +53,8 @@ export interface TrialWorld {
   stop(): Promise<void>
   /** Reads every set again, after `stop`. */
   readAgain(): Promise<void>
+  /** Looks for the writes of the background load, after all other reads. */
+  readBackground?(): Promise<void>
 }
 
 export interface SecondFailure {
@@ -122,6 +124,7 @@ export async function runTrial(
     const stoppedNs = world.nowNs()
     await world.stop()
     await repeatStaleReads(world, plan, { stoppedNs, hasFailed })
+    await world.readBackground?.()
     const after = { fromNs: course.dark.untilNs, untilNs, steadyNs: CALM_NS }
     const rejoined = notRejoined === undefined ? {} : { notRejoined }
     return { ...course, after, ...returned, stoppedNs, ...rejoined }

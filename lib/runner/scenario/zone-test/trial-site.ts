@@ -5,10 +5,12 @@ import type {
   TrialPlan,
   EarlierWrites,
   ClientsAtEnd,
+  ClientsFacts,
 } from '../../../verdict/trial/record.ts'
 import { awaitNodesUsable } from '../../../cluster/kube/node-state.ts'
 import { Clients } from '../clients/clients.ts'
 import type { ClientsDatabase } from '../clients/install-clients.ts'
+import { untilCarried } from '../clients/stated-rate.ts'
 import type { ScenarioContext } from '../context.ts'
 import { awaitRecovery } from '../deployment/recovery.ts'
 import { findEscaped } from '../faults/clear-existing.ts'
@@ -31,6 +33,7 @@ export interface TrialSite extends Omit<TrialWorld, 'unavailableData' | 'diagnos
   readonly application?: ApplicationSite
   /** What is known of the clients after `stop`. */
   clientsAtEnd(): ClientsAtEnd
+  load?(): Pick<ClientsFacts, 'load' | 'background'>
   /** Gives the reports the lost writes of a team's load. */
   tellMissedReceipts?(course: TrialCourse): void
   /** Reads the sets of the earlier trials on this deployment. It is the site's last call. */
@@ -69,6 +72,7 @@ export const liveSite = {
     const application = given && (await openApplicationSite(context, given, plan))
     await clients.start()
     await application?.clients.startWith(clients)
+    await untilCarried(clients)
     const lost = isSickZone(plan) ? [] : (await liveZone(context, plan.zone)).nodes
     const nodes = lost.map(({ name }) => name)
     const services = await servedServices(cluster, context.databaseNamespace)
@@ -89,6 +93,8 @@ export const liveSite = {
       },
       stop: async () => void (await Promise.all([clients.stop(), application?.clients.stop()])),
       readAgain: () => clients.readAgain(),
+      readBackground: () => clients.readBackground(kept),
+      load: () => ({ load: clients.loadFacts, background: clients.background }),
       tellMissedReceipts: (course) => {
         // The application's clients count from the same moment.
         for (const one of [history(), ...(application ? [application.history()] : [])]) {

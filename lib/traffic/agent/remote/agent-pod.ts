@@ -24,6 +24,25 @@ const UNPACK =
   `require('fs').writeFileSync('/agent/agent.mjs',` +
   `require('zlib').gunzipSync(require('fs').readFileSync('/bundle/${BUNDLE}')))`
 
+/** Node would choose the size of its heap by the machine, in some kinds of cgroups. */
+export const NODE_OPTIONS = ['--max-old-space-size=160', '--max-semi-space-size=8'] as const
+
+/** Up to this rate, an agent fits into the gaps of a full node. */
+const LIGHT_PER_SECOND = 100
+/** With room for a slower core than that of tools/bench/README.md. */
+const CPU_MS_PER_OPERATION = 0.2
+/** An agent that is cut off keeps its records for as long as a fault can last. */
+const SPOOL = { seconds: 20 * 60, bytesPerOperation: 400 } as const
+
+function needsOf(perSecond: number): Record<'cpu' | 'memory' | 'disk', string> {
+  const spoolMib = (perSecond * SPOOL.seconds * SPOOL.bytesPerOperation) / 2 ** 20
+  return {
+    cpu: `${Math.max(20, Math.ceil(perSecond * CPU_MS_PER_OPERATION))}m`,
+    memory: perSecond > LIGHT_PER_SECOND ? '192Mi' : '64Mi',
+    disk: `${Math.max(512, Math.ceil(spoolMib))}Mi`,
+  }
+}
+
 /** Where the agent runs and what its objects are called. */
 export interface AgentPlace extends PodRules {
   readonly name: string
@@ -34,6 +53,8 @@ export interface AgentPlace extends PodRules {
   readonly labels: Readonly<Record<string, string>>
   /** The Secrets with the client's login; empty if it needs none. */
   readonly login: readonly SecretProjection[]
+  /** The most operations a second that it may have to send. */
+  readonly peakPerSecond?: number | undefined
   /** The arguments of the agent's program; default: it serves. */
   readonly args?: readonly string[]
 }
@@ -61,6 +82,7 @@ export function agentPod(place: AgentPlace): V1Pod {
   const { name, configMap, zone, labels, login, args = ['serve', '/agent/state'] } = place
   const hasLogin = login.length > 0
   const preferred = leastTainted(place.nodes)
+  const { disk, ...requests } = needsOf(place.peakPerSecond ?? 0)
   return ownPod(
     { name, labels: { ...labels, ...AGENT_LABELS } },
     {
@@ -102,13 +124,13 @@ export function agentPod(place: AgentPlace): V1Pod {
             '-c',
             // containerd doesn't sync an image that it has unpacked. A power cut soon after the
             // pull would damage it for good (containerd#5854). Volumes are not synced by this.
-            'sync -f / && node -e "$0" && exec node /agent/agent.mjs "$@"',
+            `sync -f / && node -e "$0" && exec node ${NODE_OPTIONS.join(' ')} /agent/agent.mjs "$@"`,
             UNPACK,
             ...args,
           ],
           ports: [{ name: 'control', containerPort: AGENT_PORT }],
           resources: {
-            requests: { cpu: '20m', memory: '64Mi' },
+            requests,
             limits: { memory: '256Mi' },
           },
           securityContext: {
@@ -125,7 +147,7 @@ export function agentPod(place: AgentPlace): V1Pod {
       ],
       volumes: [
         { name: 'bundle', configMap: { name: configMap } },
-        { name: 'agent', emptyDir: { sizeLimit: '512Mi' } },
+        { name: 'agent', emptyDir: { sizeLimit: disk } },
         // Readable for the agent's group and nobody else.
         ...(hasLogin
           ? [{ name: 'login', projected: { defaultMode: 0o440, sources: [...login] } }]

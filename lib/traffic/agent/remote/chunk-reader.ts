@@ -1,19 +1,17 @@
 import { InconclusiveError } from '../../../base/model/errors.ts'
 import { type OperationRecord, receiptsIn } from '../../../base/model/operation.ts'
+import type { BusySpan } from '../../../base/model/rate.ts'
 import { recordUnpacker } from '../packed-records.ts'
 import { type AgentStatus, agentStatus, chunk as chunkSchema } from '../protocol.ts'
+import { BackgroundLog, type RawRecord } from './background-log.ts'
 import type { ClockMap } from './clock-map.ts'
 import type { ReceiptLog } from './receipt-log.ts'
 
-/** A record as the agent wrote it down, on the clock of its incarnation. */
-interface RawRecord {
-  readonly incarnation: number
-  readonly startClockNs: number
-  readonly record: OperationRecord
-}
-
 /** Puts an agent's history together from its chunks, each exactly once and in its order. */
 export class ChunkReader {
+  readonly background = new BackgroundLog()
+  /** When the agent had no CPU time to spare. */
+  readonly busy: BusySpan[] = []
   readonly #agent: string
   readonly #records: RawRecord[] = []
   readonly #unpack = recordUnpacker()
@@ -43,7 +41,13 @@ export class ChunkReader {
     const status = agentStatus.parse(JSON.parse(head))
     for (const line of lines) {
       if (line === '') continue
-      const { chunk, incarnation, startClockNs, records } = chunkSchema.parse(JSON.parse(line))
+      const {
+        chunk,
+        incarnation,
+        startClockNs,
+        records,
+        busy = [],
+      } = chunkSchema.parse(JSON.parse(line))
       if (chunk <= this.#last) continue
       if (chunk !== this.#last + 1) {
         throw new InconclusiveError(
@@ -51,9 +55,12 @@ export class ChunkReader {
         )
       }
       this.#last = chunk
-      this.#receipts?.add(receiptsIn(records))
+      this.busy.push(...busy)
+      this.#receipts?.add(receiptsIn(records.filter(({ background }) => !background)))
       for (const record of records) {
-        this.#records.push({ incarnation, startClockNs, record: this.#unpack(record) })
+        const raw = { incarnation, startClockNs, record: this.#unpack(record) }
+        if (record.background) this.background.add(raw)
+        else this.#records.push(raw)
       }
     }
     if (status.lastChunk < after) {
@@ -69,10 +76,13 @@ export class ChunkReader {
    * All records on the run's clock, from the workload's start, and the largest error of their
    * times. If an incarnation was never asked for its time, only its machine's clock is known. That
    * clock is then taken for right, and `unmeasured` says how many records this concerns.
+   *
+   * @param raw default: all but those of the background load
    */
   records(
     clocks: ClockMap,
     startRunNs: number,
+    raw: readonly RawRecord[] = this.#records,
   ): {
     readonly records: OperationRecord[]
     readonly uncertaintyNs: number
@@ -80,7 +90,7 @@ export class ChunkReader {
   } {
     let uncertaintyNs = 0
     let unmeasured = 0
-    const records = this.#records.map(({ incarnation, startClockNs, record }) => {
+    const records = raw.map(({ incarnation, startClockNs, record }) => {
       if (!clocks.knows(incarnation)) {
         unmeasured += 1
         return record

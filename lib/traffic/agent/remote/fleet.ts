@@ -34,6 +34,8 @@ export interface FleetOptions extends PodRules {
   readonly access?: DatabaseAccess
   /** One agent for each zone; zones without a node are left out. */
   readonly zones: readonly Zone[]
+  /** The most operations a second that one of them may have to send. */
+  readonly peakPerSecond?: number
   /** The run's clock, nanoseconds since its start. */
   readonly runNowNs: () => number
 }
@@ -127,6 +129,13 @@ export class AgentFleet implements Disposable {
   async passReceipts(earlier: readonly GivenReceipt[] = []): Promise<void> {
     this.#receipts.add(earlier)
     await Promise.all(this.#present.map(({ agent }) => untilReached(() => agent.passReceipts())))
+  }
+
+  /** See `RemoteAgent.lendReceipts`. */
+  async lendReceipts(receipts: readonly GivenReceipt[]): Promise<void> {
+    await Promise.all(
+      this.#present.map(({ agent }) => untilReached(() => agent.lendReceipts(receipts))),
+    )
   }
 
   /** Gives each zone's agent its schedules; those of lost agents are dropped. */
@@ -223,7 +232,25 @@ export class AgentFleet implements Disposable {
     }
   }
 
-  /** The outcomes of all operations, zone by zone. */
+  /** Completes the logs of the background load, after its stop. It returns the numbers of their blocks. */
+  endBackground(): number[] {
+    const blocks = this.#members.flatMap(({ agent: { history, takeovers }, loads }) => {
+      const { agenda, untilNs = 0 } = loads.find((load) => load.agenda.isBackground) ?? {}
+      if (agenda) history.background.end(agenda, untilNs, takeovers.of(agenda.process))
+      return history.background.blocks
+    })
+    return [...new Set(blocks)].toSorted((a, b) => a - b)
+  }
+
+  /** Removes the records of these blocks from the logs of the background load, and returns them. */
+  takeBackground(blocks: readonly number[]): OperationRecord[] {
+    return this.agents.flatMap(({ history, clocks }) => {
+      const raw = blocks.flatMap((block) => history.background.take(block))
+      return history.records(clocks, this.startRunNs, raw).records
+    })
+  }
+
+  /** The outcomes of all operations, zone by zone, without the background load. */
   histories(): ZoneHistory[] {
     return this.#members.map((member) => this.#history(member))
   }
@@ -240,7 +267,9 @@ export class AgentFleet implements Disposable {
     // If nobody has stopped a load, the operations that are due later were not sent yet.
     const nowNs = this.#options.runNowNs() - this.startRunNs
     const whole = loads.flatMap(({ agenda, untilNs = nowNs }) =>
-      completeHistory(agenda, records, untilNs, agent.takeovers.of(agenda.process)),
+      agenda.isBackground
+        ? []
+        : completeHistory(agenda, records, untilNs, agent.takeovers.of(agenda.process)),
     )
     return {
       zone: agent.zone,
@@ -314,6 +343,7 @@ async function bringUp(
         labels: { ...access?.clientLabels, ...labels },
         pulls,
         ownPods,
+        peakPerSecond: options.peakPerSecond,
         login: loginMount(access ?? {}).sources,
       }),
     }),

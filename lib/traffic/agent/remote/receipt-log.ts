@@ -1,7 +1,7 @@
 import type { GivenReceipt } from '../../../base/model/operation.ts'
 import type { ReceiptsRequest } from '../protocol.ts'
 
-const RECEIPTS_IN_A_REQUEST = 1000
+export const RECEIPTS_IN_A_REQUEST = 1000
 
 /**
  * The receipts of a team's load, on their way from the agent that got them to all agents of its fleet.

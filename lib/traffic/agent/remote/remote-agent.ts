@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto'
 import { promisify } from 'node:util'
 import { gzip } from 'node:zlib'
+import type { GivenReceipt } from '../../../base/model/operation.ts'
 import type { Orders } from '../../workloads/agenda.ts'
 import { type OperationAccess, SCHEMA_CHANGE_MS } from '../../driver/client/access.ts'
 import {
@@ -10,6 +11,7 @@ import {
   clockReading,
   type LoadRequest,
   PIECE_CHARACTERS,
+  type ReceiptsRequest,
   type SetUpAnswer,
   setUpAnswer,
   type TakeOverRequest,
@@ -17,7 +19,7 @@ import {
 import { ChunkReader } from './chunk-reader.ts'
 import { ClockMap } from './clock-map.ts'
 import { KnownTakeovers } from './known-takeovers.ts'
-import { ReceiptLog } from './receipt-log.ts'
+import { ReceiptLog, RECEIPTS_IN_A_REQUEST } from './receipt-log.ts'
 import type { Transport } from './transport.ts'
 
 /** Round trips of one comparison of clocks. */
@@ -108,6 +110,14 @@ export class RemoteAgent {
       if (!next || (count ?? -1) >= length) return
       await this.#tell('/receipts', next)
       this.#told = { incarnation, count: (count ?? 0) + next.receipts.length }
+    }
+  }
+
+  /** Tells the agent receipts of the background load, for its next reads. */
+  async lendReceipts(all: readonly GivenReceipt[]): Promise<void> {
+    for (let from = 0; from < all.length; from += RECEIPTS_IN_A_REQUEST) {
+      const receipts = all.slice(from, from + RECEIPTS_IN_A_REQUEST)
+      await this.#tell('/receipts', { receipts, background: true } satisfies ReceiptsRequest)
     }
   }
 

@@ -58,6 +58,8 @@ export const operationAccess = z.object({
    * keeps old addresses for any time. It sends some writes straight to the server `pinnedTo`.
    */
   cutOff: z.object({ zone: z.string(), pinnedTo: pinnedServer.exactOptional() }).exactOptional(),
+  /** The operations a second of one zone, if a rate was stated. */
+  statedPerSecond: z.number().exactOptional(),
   /** The time limit of an operation from its start, connecting included. */
   deadlineMs: z.number().positive(),
   /** The login files that the database asks for; absent: no password. */

@@ -29,6 +29,8 @@ const MAX_READS_OF_PRIMARY = 8
  * servers may be silent, while the others must still be used.
  */
 const MAX_TO_REPLICAS = 32
+/** Above this rate of a zone, these numbers grow with it. They leave 12 ms for each write. */
+const RATE_OF_POOLS = 1000
 
 type PoolSize = Pick<Limits, 'maxConnections' | 'inTurn' | 'keepsConnections'>
 const ONE_SESSION: PoolSize = { maxConnections: 1, inTurn: 1, keepsConnections: true }
@@ -52,12 +54,13 @@ export class OperationClient {
 
   /** @param login default: that of the pod's files */
   constructor(driver: Driver, access: OperationAccess, login?: DatabaseLogin) {
-    const { deadlineMs, application, readsFrom, cutOff } = access
+    const { deadlineMs, application, readsFrom, cutOff, statedPerSecond } = access
     this.#isRefusal = (error) => driver.isRefusal?.(error, access.options ?? {})
     this.#dialer = new Dialer(driver, access, login)
     const isFull = (error: unknown): boolean => says(() => driver.isFull?.(error))
-    const isGentle = application !== undefined
-    const growth = (): number => this.zonesCarried
+    const isGentle = (application ?? statedPerSecond) !== undefined
+    const byRate = Math.max(1, (statedPerSecond ?? 0) / RATE_OF_POOLS)
+    const growth = (): number => this.zonesCarried * byRate
     const pool = (role: Role, size: PoolSize, dialer: Dialer = this.#dialer): Pool => {
       const server: OperationServer = {
         open: (limitMs) => dialer.open(role, limitMs),
@@ -96,7 +99,9 @@ export class OperationClient {
   /** Does one operation and returns its outcome; never rejects. */
   run(operation: PlannedOperation): Promise<OperationAnswer> {
     const forReads = operation.latest ? this.#latest : this.#others
-    const pool = operation.kind.startsWith('read') ? forReads : (this.#pinned ?? this.#writes)
+    // One session could not take its share of a high rate.
+    const forWrites = operation.background ? this.#writes : (this.#pinned ?? this.#writes)
+    const pool = operation.kind.startsWith('read') ? forReads : forWrites
     return pool.run((connection, limitMs) =>
       attempt(this.#isRefusal, connection, operation, limitMs),
     )

@@ -1,6 +1,7 @@
 import type { Schedule } from '../../../base/model/operation.ts'
 import { agendaOf, operationsOf, ordersOf, slotCount } from '../agenda.ts'
-import { finalReads } from '../last-reads.ts'
+import { readsByAll, type ReadsPace } from '../last-reads.ts'
+import { WORKLOADS } from '../workloads.ts'
 import type { LoadPlan } from '../load-plan.ts'
 
 type Given = Pick<LoadPlan, 'workload' | 'clients' | 'durationMs'> & Partial<LoadPlan>
@@ -20,4 +21,10 @@ export function listed(given: Given): Schedule[] {
     zone: orders.zone,
     operations: Array.from(operationsOf(agendaOf(orders))).concat(last[at]?.operations ?? []),
   }))
+}
+
+/** A read by each client of all that was written before `untilMs`; none if the workload needs none. */
+export function finalReads(plan: LoadPlan, untilMs: number, pace: ReadsPace): Schedule[] {
+  const reads = WORKLOADS[plan.workload].lastReads?.(plan, untilMs)
+  return reads ? readsByAll(plan, reads, pace) : []
 }

@@ -13,7 +13,7 @@ import type {
   TrialPlan,
   TrialRecord,
 } from '../../../../verdict/trial/record.ts'
-import { finalReads } from '../../../../traffic/workloads/last-reads.ts'
+import { finalReads } from '../../../../traffic/workloads/testing/listed.ts'
 import { listed } from '../../../../traffic/workloads/testing/listed.ts'
 import type { TrialWorld } from '../run-trial.ts'
 import { TrialHistory } from '../../../../verdict/trial/trial-history.ts'

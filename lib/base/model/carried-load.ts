@@ -1,0 +1,40 @@
+import { z } from 'zod'
+import { busySpanSchema, loadFactsSchema } from './rate.ts'
+
+const figuresSchema = z.object({
+  /** From the moment when an operation was due. Absent if nothing was served. */
+  p99Ms: z.number().exactOptional(),
+  /** Set in place of `p99Ms` if over 1 % failed after the failover. */
+  hasNoP99: z.literal(true).exactOptional(),
+  /** The share that failed or took over a second in the last 15 s before the heal, outside any downtime. */
+  lateShare: z.number().exactOptional(),
+})
+export type LoadFigures = z.infer<typeof figuresSchema>
+
+/**
+ * The load of the clients that a fault has spared, until its heal. If they took over another zone's share, only
+ * that time counts.
+ */
+export const carriedLoadSchema = figuresSchema.extend({
+  zones: z.array(z.string()).readonly(),
+  /** The zones whose share they took over. */
+  forZones: z.array(z.string()).readonly(),
+  offeredPerSecond: z.number(),
+  servedPerSecond: z.number(),
+  p99BeforeMs: z.number().exactOptional(),
+  /** The first stretch of downtime, which the other figures leave out. Absent if none has ended. */
+  failoverMs: z.number().exactOptional(),
+  /** Set if the last 15 s before the heal look like too much work for the servers that were left. */
+  overload: z
+    .object({
+      /** The operations that were served within a second. */
+      promptPerSecond: z.number(),
+      medianMs: z.number(),
+      medianBeforeMs: z.number(),
+    })
+    .exactOptional(),
+  /** Set if our own side had no CPU time to spare at some time. Its figures are those without that time. */
+  bottleneck: figuresSchema.extend({ of: busySpanSchema.shape.of }).exactOptional(),
+  ...loadFactsSchema.pick({ statedRate: true, sharesCores: true }).shape,
+})
+export type CarriedLoad = z.infer<typeof carriedLoadSchema>

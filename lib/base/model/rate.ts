@@ -1,0 +1,66 @@
+import { z } from 'zod'
+import { operationRecordSchema } from './operation.ts'
+
+/** The operations a second of each zone's client, unless something else is asked for. */
+export const DEFAULT_RATE_PER_ZONE = 20
+/** What one client was measured to send: tools/bench/README.md. */
+export const MOST_RATE_PER_CLIENT = 4500
+/** The limits for three zones, of which two must be able to send everything. */
+export const RATE_LIMITS = { least: 15, most: 2 * MOST_RATE_PER_CLIENT } as const
+
+const RATE_EXPECTED = `must be a whole number of operations a second, from ${RATE_LIMITS.least} to ${RATE_LIMITS.most}`
+
+/** The operations a second of all zones together. */
+export const rateSchema = z
+  .int(RATE_EXPECTED)
+  .min(RATE_LIMITS.least, RATE_EXPECTED)
+  .max(RATE_LIMITS.most, `${RATE_EXPECTED}, which is the most that our clients can send`)
+
+/**
+ * Operations of one zone that were due in the same second, and ended alike. They have the due time of the
+ * first, and their latency is rounded up to two digits.
+ */
+export const countedSchema = operationRecordSchema
+  .pick({
+    zone: true,
+    kind: true,
+    dueNs: true,
+    doneNs: true,
+    outcome: true,
+    forZone: true,
+    latest: true,
+  })
+  .extend({ count: z.int() })
+export type Counted = z.infer<typeof countedSchema>
+
+/** A time in which the lab's machine, or the process of one of our clients, had no CPU time to spare. */
+export const busySpanSchema = z.object({
+  of: z.enum(['host', 'client']),
+  fromNs: z.number(),
+  untilNs: z.number(),
+})
+export type BusySpan = z.infer<typeof busySpanSchema>
+
+/** What is known of a load besides its history. The times are those of its records. */
+export const loadFactsSchema = z.object({
+  /** The operations a second of these clients, if they follow the setting `rate`. */
+  statedRate: z.number().exactOptional(),
+  /** All operations of the background load. */
+  background: z.array(countedSchema).readonly(),
+  busy: z.array(busySpanSchema).readonly(),
+  /** Set on a lab whose surviving servers can use the cores of a lost one. */
+  sharesCores: z.literal(true).exactOptional(),
+})
+export type LoadFacts = z.infer<typeof loadFactsSchema>
+
+/** It lies beside the histories of a load. Releases wrote none. */
+export const LOAD_FACTS_FILE = 'load.json'
+
+export const NO_LOAD_FACTS: LoadFacts = { background: [], busy: [] }
+
+/** The acknowledged writes of the background load that are in no history. */
+export interface BackgroundWrites {
+  /** Those that the last reads have found. */
+  readonly kept: number
+  readonly unjudged: number
+}

@@ -1,0 +1,131 @@
+import { availableParallelism } from 'node:os'
+import type { V1Pod } from '@kubernetes/client-node'
+import { InconclusiveError, PreflightError } from '../../../base/model/errors.ts'
+import { type Counted, MOST_RATE_PER_CLIENT } from '../../../base/model/rate.ts'
+import { ownFile } from '../../../base/std/installation.ts'
+import { pollOrLast } from '../../../base/std/poll.ts'
+import { formatDuration } from '../../../base/std/text.ts'
+import { quantityOf } from '../../../cluster/kube/quantity.ts'
+import { commonErrorsIn } from '../../../verdict/checkers/common-errors.ts'
+import { countOf, latencyMs } from '../../../verdict/checkers/findings.ts'
+import { MOST_LATE } from '../../../verdict/checkers/load-limits.ts'
+import { isPrompt } from '../../../verdict/checkers/served-rate.ts'
+import { bottleneckIn, bottleneckText } from '../../../verdict/checkers/starved.ts'
+import type { ScenarioContext } from '../context.ts'
+import { setupOf } from '../deployment/read-setup.ts'
+import type { CheckedClients } from './checked-clients.ts'
+import type { LoadParams } from './clients-options.ts'
+
+/** The setting `rate`, in operations a second. */
+export interface StatedRate {
+  readonly total: number
+  readonly perZone: number
+}
+
+/** A database must carry the rate for so long before a fault. */
+const CARRIED_SECONDS = 10
+/** By then, each prompt answer has been reported. */
+const REPORTED_AFTER_SECONDS = 3
+const CARRIED_WITHIN_MS = 50_000
+
+/** The rate of the scenario's database, unless the clients have their own. Each zone sends an equal share. */
+export function statedRateOf(
+  { run, state }: ScenarioContext,
+  { ratePerSecond }: LoadParams,
+): StatedRate | undefined {
+  const total = run.options.rates?.[setupOf(state.file)]
+  if (total === undefined || ratePerSecond !== undefined) return undefined
+  return { total, perZone: total / run.target.zones.length }
+}
+
+/**
+ * The most that one of so many clients has to send, which is when another one is lost.
+ *
+ * @throws PreflightError if that is more than a client can send
+ */
+export function peakRateOf(perZone: number, clients: number): number {
+  const peak = (perZone * clients) / Math.max(1, clients - 1)
+  if (peak <= MOST_RATE_PER_CLIENT) return peak
+  throw new PreflightError(
+    `After the loss of a zone, each client would have to send ${Math.ceil(peak)} operations a second, but it can send only ${MOST_RATE_PER_CLIENT}.`,
+    { hint: 'Lower the rate.' },
+  )
+}
+
+/** Whether servers on this machine could take over the CPU time of a lost one. */
+export function sharesCores(
+  pods: readonly V1Pod[],
+  container: string,
+  cores: number = availableParallelism(),
+): boolean {
+  const limits = pods.map(({ spec }) => {
+    const limit = spec?.containers.find(({ name }) => name === container)?.resources?.limits?.[
+      'cpu'
+    ]
+    return limit === undefined ? Infinity : quantityOf(limit)
+  })
+  return limits.reduce((sum, one) => sum + one, 0) > cores
+}
+
+type RunningClients = Required<
+  Pick<CheckedClients, 'context' | 'nowNs' | 'recordsSoFar' | 'loadFacts'>
+>
+
+/**
+ * Waits until the database answers nearly all operations promptly. It returns at once without a stated rate.
+ *
+ * @throws InconclusiveError with the rate that it has served, if it doesn't within a minute
+ */
+export async function untilCarried(clients: RunningClients): Promise<void> {
+  const { statedRate } = clients.loadFacts
+  if (statedRate === undefined) return
+  const step = {
+    subject: 'clients',
+    text: `wait until the database carries ${statedRate} operations a second`,
+  }
+  await clients.context.run.timeline.span('step', step, () => awaitRate(clients, statedRate))
+}
+
+async function awaitRate(clients: RunningClients, offered: number): Promise<void> {
+  const look = (): { fromNs: number; untilNs: number; all: readonly Omit<Counted, 'count'>[] } => {
+    const untilNs = (Math.floor(clients.nowNs() / 1e9) - REPORTED_AFTER_SECONDS) * 1e9
+    const all = [...clients.recordsSoFar(), ...clients.loadFacts.background]
+    return { fromNs: untilNs - CARRIED_SECONDS * 1e9, untilNs, all }
+  }
+  const isCarried = ({ fromNs, untilNs, all }: ReturnType<typeof look>): boolean => {
+    const prompt = all.filter((one) => one.dueNs >= fromNs && one.dueNs < untilNs && isPrompt(one))
+    // A slow rate has few operations, and the edge of the time may cut one off.
+    return fromNs >= 0 && countOf(prompt) + 1 >= (1 - MOST_LATE) * offered * CARRIED_SECONDS
+  }
+  const wait = {
+    what: 'the database to carry the rate',
+    budget: 'clientsServed',
+    budgetMs: CARRIED_WITHIN_MS,
+    intervalMs: 1000,
+  } as const
+  const last = await pollOrLast(wait, look, isCarried)
+  if (isCarried(last)) return
+  const { fromNs, untilNs, all } = last
+  const served = all.filter(
+    ({ outcome, doneNs }) => outcome === 'ok' && doneNs >= fromNs && doneNs < untilNs,
+  )
+  const rateOf = (some: typeof served): string =>
+    Math.round(countOf(some) / CARRIED_SECONDS).toLocaleString('en-US')
+  const figures = `${rateOf(served)} of ${offered.toLocaleString('en-US')} operations a second before any fault`
+  const details =
+    served.length === 0
+      ? ''
+      : `, and ${rateOf(served.filter(isPrompt))} within a second. The median latency was ${formatDuration(latencyMs(served, 0.5))}`
+  const errors = commonErrorsIn(clients.recordsSoFar().filter(({ dueNs }) => dueNs >= fromNs))
+  const bottleneck = served.length > 0 && bottleneckIn(clients.loadFacts.busy, last)
+  if (bottleneck)
+    throw new InconclusiveError(
+      `The clients got answers to ${figures}, while ${bottleneckText(bottleneck)}`,
+    )
+  throw new InconclusiveError([`The database served ${figures}${details}.`, ...errors].join(' '), {
+    hint:
+      served.length === 0
+        ? 'Check the settings writesTo and readsFrom.'
+        : `Lower the rate, or give the servers more CPU or faster volumes. If they are idle, each write takes too long for the clients' connections: ${ownFile('docs/guides/real-load.md')}`,
+  })
+}

@@ -1,0 +1,24 @@
+import type { ScenarioContext } from '../../context.ts'
+import { type ClientsLoad, loadOf } from '../clients-load.ts'
+import type { LoadParams } from '../clients-options.ts'
+
+export interface PlainLoad extends Pick<LoadParams, 'sets' | 'ratePerSecond'> {
+  readonly name: string
+  readonly zones: readonly string[]
+  /** As the setting. */
+  readonly rate?: number
+}
+
+/** The load that a scenario's clients would get on a cluster. */
+export function plainLoad(
+  { name, zones, rate, ...params }: PlainLoad,
+  hasOwnLoad: boolean,
+): ClientsLoad {
+  const context: ScenarioContext = Object.assign(Object.create(null), {
+    run: { seed: name, target: { kind: 'eks' } },
+    control: { info: { id: name } },
+  })
+  const stated =
+    rate === undefined ? undefined : { total: rate, perZone: rate / zones.length, name: `${name}b` }
+  return loadOf(context, params, { name, zones, latestShare: 0, hasOwnLoad, rate: stated })
+}
