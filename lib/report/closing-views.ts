@@ -7,6 +7,8 @@ import { staleItems } from './stale-reads.ts'
 import { faultSummary, type FaultSummaryRow } from './fault-summary.ts'
 import { recoverySentences } from './recovery-text.ts'
 import { withCustomNames } from '../base/model/custom-fault.ts'
+import { setupOfId } from '../base/model/run-time.ts'
+import { loadSentences } from './carried-load.ts'
 import { firstFew } from '../base/std/list-of.ts'
 
 /** A longer table would push the failures out of the terminal. `report.json` has all rows. */
@@ -20,6 +22,7 @@ export function closingViews(summary: RunSummary): AnswerView[] {
     .flatMap(({ evidence }) => evidence)
     .find(({ check }) => check === RATE_EVIDENCE)
   const untested = [
+    { title: 'Load', items: itemsOf(summary.results, (result) => statedLoadIn(result, summary)) },
     { title: 'Stale reads', items: staleItems(summary.results) },
     {
       title: 'Faults that --hold has not prolonged',
@@ -45,6 +48,20 @@ export function closingViews(summary: RunSummary): AnswerView[] {
   if (!isShown && findings.length + receipts.length === 0) return []
   const text = rows.length === 0 ? '' : view.text
   return [{ ...view, text, findings, receipts, ...(!isShown && { rows: [] }) }]
+}
+
+/** An answer tells the load of its own trials. */
+function statedLoadIn(
+  { id, zoneTest, numbers = [] }: ScenarioResult,
+  { zoneLoss = [] }: RunSummary,
+): string[] {
+  const isAnswered = zoneLoss.some(
+    ({ headline, setup = setupOfId(id) }) => headline && setup === setupOfId(id),
+  )
+  if (zoneTest && isAnswered) return []
+  return numbers.flatMap(({ load }) =>
+    (load?.statedRate ?? load?.sharesCores) ? loadSentences(load) : [],
+  )
 }
 
 /** Each text once, after the scenarios that have it. */

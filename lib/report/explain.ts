@@ -82,10 +82,12 @@ export function overloadAdvice(
   { outcome, numbers = [] }: Pick<ScenarioResult, 'outcome' | 'numbers'>,
   { target }: Pick<RunSummary, 'target'>,
 ): string | undefined {
-  const [overload] = numbers.flatMap(({ load }) => overloadSentences(load))
+  const { load } = numbers.find((one) => one.load?.overload) ?? {}
+  const [overload] = overloadSentences(load)
   if (outcome !== 'fail' || overload === undefined) return undefined
+  const hasOwnCores = target.kind !== 'lab' || (load?.statedRate !== undefined && !load.sharesCores)
   const caveat = " The lab's zones share this machine's cores, so a cluster may have more room."
-  return `${overload} Each must be able to take its part of a lost zone's work.${target.kind === 'lab' ? caveat : ''}`
+  return `${overload} Each must be able to take its part of a lost zone's work.${hasOwnCores ? '' : caveat}`
 }
 
 /** With a higher load per core, the times that a run measures are unreliable. */

@@ -6,7 +6,8 @@ import { z } from 'zod'
 import { APPLICATION } from '../base/model/application.ts'
 import type { FaultNumbers } from '../base/model/fault-numbers.ts'
 import { operationRecordSchema } from '../base/model/operation.ts'
-import { LOAD_FACTS_FILE, loadFactsSchema, NO_LOAD_FACTS } from '../base/model/rate.ts'
+import { FACTS_FILE, factsFileSchema } from '../base/model/facts-file.ts'
+import { NO_LOAD_FACTS } from '../base/model/rate.ts'
 import type { Evidence, ScenarioResult } from '../base/model/scenario.ts'
 import type { TargetDescription } from '../base/model/target.ts'
 import { LOSS_COUNTED, type TimelineEvent } from '../base/model/timeline.ts'
@@ -98,8 +99,7 @@ function readLoads(
     [...new Map(starts)].map(async ([folder, startsAtMs]) => ({
       startsAtMs,
       zones: await readZones(folder, startsAtMs),
-      facts:
-        (await readStoredJson(join(folder, LOAD_FACTS_FILE), loadFactsSchema)) ?? NO_LOAD_FACTS,
+      facts: (await readStoredJson(join(folder, FACTS_FILE), factsFileSchema)) ?? NO_LOAD_FACTS,
     })),
   )
 }

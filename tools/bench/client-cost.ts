@@ -79,7 +79,7 @@ async function comparePostgresql(dir: string): Promise<void> {
     script,
     `\\set id random(1, 1000000000000000)\n\\set name :id % 1000\n${INSERT} (:name, :id)\n`,
   )
-  const pgbench = `-n -h 127.0.0.1 -p ${port} -U postgres -M extended -c 4 -R ${RATE} -T ${time} -l --log-prefix ${dir}/log -f ${script}`
+  const pgbench = `-n -h 127.0.0.1 -p ${port} -U postgres -M extended -c 4 -R ${RATE} -T ${time} -l --log-prefix ${dir}/log -f ${script} postgres`
   await compare({
     pgbench: () => costOfProgram('pgbench', pgbench.split(' ')),
     'a bare loop on pg': () =>

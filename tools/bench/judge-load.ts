@@ -2,7 +2,7 @@
 import { mkdir, mkdtemp, rm, stat, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { LOAD_FACTS_FILE } from '../../lib/base/model/rate.ts'
+import { FACTS_FILE, factsFileText } from '../../lib/base/model/facts-file.ts'
 import { readNumbers } from '../../lib/report/read-numbers.ts'
 import { ModelClients } from '../../lib/runner/scenario/clients/testing/model-clients.ts'
 import { writeHistory } from '../../lib/traffic/agent/remote/history-file.ts'
@@ -53,7 +53,7 @@ await timed('judging and reporting them', async () => {
   await mkdir(folder, { recursive: true })
   for (const { zone, records: own } of clients.reads.histories())
     await writeHistory(join(folder, `${zone}.ndjson`), own)
-  await writeFile(join(folder, LOAD_FACTS_FILE), JSON.stringify(load))
+  await writeFile(join(folder, FACTS_FILE), factsFileText(load))
   const events = [
     { atMs: 0, kind: 'clients.started', subject: 'clients', data: { startsAtMs: 0, folder: '' } },
     {
@@ -65,7 +65,9 @@ await timed('judging and reporting them', async () => {
   ]
   await writeFile(
     join(dir, 'timeline.ndjson'),
-    events.map((one) => `${JSON.stringify({ ...one, scenario: 'load' })}\n`).join(''),
+    events
+      .map((one) => `${JSON.stringify({ ...one, source: 'scenario', scenario: 'load' })}\n`)
+      .join(''),
   )
   const of = { scenario: 'load', startedAtMs: 0, endedAtMs: SECONDS * 1000, zones: [] }
   const [numbers] = await readNumbers(dir, of, [])
@@ -73,6 +75,6 @@ await timed('judging and reporting them', async () => {
     `the report has ${JSON.stringify(numbers).length} bytes, for ${numbers?.load?.servedPerSecond} a second`,
   )
 })
-console.log(`the counts have ${(await stat(join(folder, LOAD_FACTS_FILE))).size} bytes`)
+console.log(`the counts have ${(await stat(join(folder, FACTS_FILE))).size} bytes`)
 console.log(`peak memory, with the model: ${Math.round(process.resourceUsage().maxRSS / 1024)} MiB`)
 await rm(dir, { recursive: true })

@@ -45,6 +45,7 @@ export const NOT_IN_CI: Readonly<Record<string, number>> = {
   'test/runs/large-cluster.lab.test.ts': 60,
   'test/runs/stopped.lab.test.ts': 130,
   'test/under-load/busy.lab.test.ts': 230,
+  'test/under-load/rate.lab.test.ts': 240,
   'tools/package.lab.test.ts': 220,
 }
 

@@ -1,5 +1,6 @@
 /** Quoted texts, quoted names and comments of SQL and CQL. */
 const QUOTED = /'(?:[^'\\]|\\.)*'|"[^"]*"|`[^`]*`|\$\$.*?\$\$|--[^\n]*|\/\*.*?\*\//s
+const ALL_QUOTED = new RegExp(QUOTED, 'gs')
 
 /** Replaces the matches of a pattern without groups, except within quotes and comments. */
 export function replaceInStatement(
@@ -13,7 +14,7 @@ export function replaceInStatement(
 
 /** The words and numbers of a statement in upper case, without those in quotes and comments. */
 export function wordsOf(statement: string): string[] {
-  const bare = statement.replaceAll(new RegExp(QUOTED, 'gs'), ' ')
+  const bare = statement.replaceAll(ALL_QUOTED, ' ')
   return bare.toUpperCase().match(/\w+/g) ?? []
 }
 

@@ -53,9 +53,6 @@ export const loadFactsSchema = z.object({
 })
 export type LoadFacts = z.infer<typeof loadFactsSchema>
 
-/** It lies beside the histories of a load. Releases wrote none. */
-export const LOAD_FACTS_FILE = 'load.json'
-
 export const NO_LOAD_FACTS: LoadFacts = { background: [], busy: [] }
 
 /** The acknowledged writes of the background load that are in no history. */

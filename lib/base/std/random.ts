@@ -1,4 +1,4 @@
-import { createHash } from 'node:crypto'
+import { hash } from 'node:crypto'
 
 /** Random values that are the same for the same seed. */
 export interface Random {
@@ -16,7 +16,7 @@ export interface Random {
 
 /** A generator for a seed (sfc32, 128 bits of state, from the seed's SHA-256). */
 export function seededRandom(seed: string): Random {
-  const digest = createHash('sha256').update(seed).digest()
+  const digest = hash('sha256', seed, 'buffer')
   let a = digest.readUInt32LE(0)
   let b = digest.readUInt32LE(4)
   let c = digest.readUInt32LE(8)

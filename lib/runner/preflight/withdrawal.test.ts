@@ -104,3 +104,12 @@ test('a consent that GitOps has restored was withdrawn', async () => {
   expect(await withUid('first')).toBeUndefined()
   expect(await withUid('second')).toContain('deleted')
 })
+
+test('a lower allowed rate withdraws the consent from a run that exceeds it', async () => {
+  const run = { ...runOf([]), options: { existing: { existing: { ...ORDERS, rate: 900 } } } }
+  const before = { ...CONSENT, allowedRates: `${ORDERS.name}:3000` }
+  expect(await after({ allowedRates: `${ORDERS.name}:900` }, run, before)).toBeUndefined()
+  expect(await after({ allowedRates: `${ORDERS.name}:899` }, run, before)).toContain(
+    'no longer allows 900',
+  )
+})

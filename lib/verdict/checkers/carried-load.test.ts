@@ -72,7 +72,7 @@ test.for<[string, Parameters<typeof loadOf>, (boolean | undefined)[]]>([
     [false, false],
   ],
 ])('the rate and a goal of 50 ms after %s', ([, given, holds]) => {
-  expect(judgeLoad(loadOf(...given).load, 50).map((one) => one.holds)).toEqual(holds)
+  expect(judgeLoad(loadOf(...given).load, 50).map((one) => one.measure.holds)).toEqual(holds)
 })
 
 test('without a stated rate or a goal, nothing is judged', () => {
@@ -96,4 +96,9 @@ test.for<[Latency, object, string]>([
   )
   const clock = { clockUncertaintyNs: 0, phases, load: facts }
   expect(checkService(history, { zones: ['a'], ...limits }, clock).verdict).toBe(verdict)
+})
+
+test('servers that are too slow for a part of a stated rate are overloaded, although the rest is prompt', () => {
+  expect(loadOf((_, slot) => (slot % 4 === 0 ? undefined : 30)).load?.overload).toMatchObject({ medianMs: 30 })
+  expect(loadOf((_, slot) => (slot % 4 === 0 ? undefined : 13)).load?.overload).toBeUndefined()
 })

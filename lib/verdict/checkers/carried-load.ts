@@ -3,7 +3,7 @@ import { isUnrecorded, type OperationRecord } from '../../base/model/operation.t
 import type { Counted, LoadFacts } from '../../base/model/rate.ts'
 import { tenths } from '../../base/std/tenths.ts'
 import { type Countable, countOf, latencyMs } from './findings.ts'
-import { attemptsOf, findBadSeconds } from './outage.ts'
+import { attemptsOf, findBadSeconds, SLOW_NS } from './outage.ts'
 import { isPrompt, overloadUntil } from './served-rate.ts'
 import { bottleneckIn, outsideBusyTime } from './starved.ts'
 import { STEADY_NS } from './steady-service.ts'
@@ -11,6 +11,11 @@ import { STEADY_NS } from './steady-service.ts'
 const SECOND_NS = 1e9
 /** The servers may have been slow all along. An overload that the fault has caused makes them so much slower. */
 const SLOWER = 5
+/**
+ * At a stated rate, the clients send the newest operation first, and let the excess time out. The others then wait
+ * only in the servers' own queues.
+ */
+const SHEDDING = { slower: 1.5, medianMs: 10 } as const
 /** The end of a fault shows whether the servers keep up. A shorter fault may have had only its failover. */
 const TELLING_NS = 15e9
 
@@ -66,7 +71,7 @@ export function measureLoad(
   const usual = all.filter((one) => one.doneNs < fault.fromNs && isServed(one))
   const overload =
     fault.takesServers && usual.length > 0 && lengthOf(span) >= TELLING_NS
-      ? overloadOf(within(all, span), span.untilNs, latencyMs(usual, 0.5))
+      ? overloadOf(within(all, span), span.untilNs, latencyMs(usual, 0.5), facts)
       : undefined
   const bottleneck = bottleneckIn(facts.busy, span)
   const { statedRate, sharesCores } = facts
@@ -117,9 +122,13 @@ function overloadOf(
   due: readonly Operation[],
   untilNs: number,
   usualMs: number,
+  { statedRate }: LoadFacts,
 ): CarriedLoad['overload'] {
-  const { promptPerSecond = 0, medianMs = 0 } = overloadUntil(due, untilNs) ?? {}
-  if (medianMs <= SLOWER * usualMs) return undefined
+  const failed = due.filter((one) => !isServed(one) && one.dueNs >= untilNs - TELLING_NS)
+  const timedOut = failed.filter(({ dueNs, doneNs }) => doneNs - dueNs > SLOW_NS)
+  const sheds = statedRate !== undefined && 2 * countOf(timedOut) > countOf(failed)
+  const { promptPerSecond = 0, medianMs = 0 } = overloadUntil(due, untilNs, sheds ? SHEDDING.medianMs : undefined) ?? {}
+  if (medianMs <= (sheds ? SHEDDING.slower : SLOWER) * usualMs) return undefined
   return { promptPerSecond, medianMs: tenths(medianMs), medianBeforeMs: tenths(usualMs) }
 }
 

@@ -7,37 +7,40 @@ import { bottleneckText } from './starved.ts'
 /** A database carries a rate if no more than this share of the operations fails or takes over a second. */
 export const MOST_LATE = 0.01
 
-/**
- * The limits on the load during a fault, for trials and scenarios: the goal `p99`, and that a stated rate is
- * carried. A limit that was broken only in our own busy time has no `holds`.
- */
-export function judgeLoad(load: CarriedLoad | undefined, goalMs: number | undefined): Measure[] {
+export interface LoadFinding {
+  /** It has no `holds` if the limit was broken only in our own busy time. */
+  readonly measure: Measure
+  /** The same as sentences. */
+  readonly text: string
+}
+
+/** The limits on the load during a fault, for trials and scenarios: that a stated rate is carried, and the goal `p99`. */
+export function judgeLoad(load: CarriedLoad | undefined, goalMs: number | undefined): LoadFinding[] {
   if (!load) return []
   const { bottleneck, statedRate, p99Ms, hasNoP99, lateShare = 0 } = load
   const judged = (
-    measure: Pick<Measure, 'what' | 'value' | 'limit'>,
+    { what, value, limit, text }: Readonly<Record<'what' | 'value' | 'limit' | 'text', string>>,
     holds: (figures: LoadFigures) => boolean,
-  ): Measure => {
-    const of = 'the load'
+  ): LoadFinding => {
+    const measure = { of: 'all zones', what, value, limit: `at most ${limit}` }
+    const told = `${text} (limit: ${limit}).`
     if (holds(load) || !bottleneck || !holds(bottleneck))
-      return { of, ...measure, holds: holds(load) }
-    const why = bottleneckText(bottleneck.of).replace(/\.$/, '')
-    return { of, ...measure, value: `${measure.value}, but only while ${why}` }
+      return { measure: { ...measure, holds: holds(load) }, text: told }
+    const why = `only while ${bottleneckText(bottleneck.of)}`
+    return { measure: { ...measure, value: `${value}, but ${why.slice(0, -1)}` }, text: `${told} That was ${why}` }
   }
-  const measures: Measure[] = []
+  const findings: LoadFinding[] = []
   if (statedRate !== undefined) {
-    const what = 'operations that failed or took over a second, at the end of the fault'
-    const measure = { what, value: percent(lateShare), limit: `at most ${percent(MOST_LATE)}` }
-    measures.push(judged(measure, (figures) => (figures.lateShare ?? 0) <= MOST_LATE))
+    const value = percent(lateShare)
+    const text = `The rate was not carried. Apart from any downtime, ${value} of the operations failed or took over a second before the heal`
+    const what = 'failed and slow operations before the heal'
+    findings.push(judged({ what, value, limit: percent(MOST_LATE), text }, (one) => (one.lateShare ?? 0) <= MOST_LATE))
   }
   if (goalMs !== undefined && (hasNoP99 ?? p99Ms) !== undefined) {
-    const value = p99Ms === undefined ? 'over 1 % got no answer' : formatDuration(p99Ms)
-    const measure = {
-      what: '99th percentile of the latency',
-      value,
-      limit: `at most ${formatDuration(goalMs)}`,
-    }
-    measures.push(judged(measure, (figures) => !figures.hasNoP99 && (figures.p99Ms ?? 0) <= goalMs))
+    const value = p99Ms === undefined ? 'above any limit, because over 1 % failed' : formatDuration(p99Ms)
+    const text = `During the fault, the 99th percentile of the latency was ${value}`
+    const what = '99th percentile of the latency'
+    findings.push(judged({ what, value, limit: formatDuration(goalMs), text }, (one) => !one.hasNoP99 && (one.p99Ms ?? 0) <= goalMs))
   }
-  return measures
+  return findings
 }

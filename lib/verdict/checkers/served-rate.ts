@@ -8,7 +8,8 @@ const LAST_NS = 15e9
  * Overloaded servers still answer, but most of their answers are slow. A failover gives no answers, and a lost
  * server that still gets requests leaves the others prompt.
  */
-const OVERLOAD = { served: 0.05, prompt: 0.9, medianMs: 100 } as const
+const OVERLOAD = { served: 0.05, prompt: 0.9 } as const
+const OVERLOADED_MEDIAN_MS = 100
 
 type Timed = Countable & Pick<OperationRecord, 'dueNs' | 'doneNs' | 'outcome' | 'error'>
 
@@ -21,7 +22,7 @@ export interface Overload {
 }
 
 /** The rates of the last 15 s before this time, if they look like more work than the servers can do. */
-export function overloadUntil(history: readonly Timed[], untilNs: number): Overload | undefined {
+export function overloadUntil(history: readonly Timed[], untilNs: number, leastMedianMs: number = OVERLOADED_MEDIAN_MS): Overload | undefined {
   const due = history.filter(
     (one) => one.dueNs >= untilNs - LAST_NS && one.dueNs < untilNs && !isUnrecorded(one),
   )
@@ -31,7 +32,7 @@ export function overloadUntil(history: readonly Timed[], untilNs: number): Overl
   const isOverloaded =
     countOf(served) > OVERLOAD.served * countOf(due) &&
     countOf(prompt) < OVERLOAD.prompt * countOf(due) &&
-    medianMs > OVERLOAD.medianMs
+    medianMs > leastMedianMs
   if (!isOverloaded) return undefined
   const rateOf = (some: readonly Timed[]): number =>
     Math.round((10e9 * countOf(some)) / LAST_NS) / 10

@@ -48,7 +48,7 @@ export function judgeGoals(
   const measures = numbers.flatMap((fault) => [
     ...(rtoMs === undefined ? [] : recoveries(fault, held, rtoMs)),
     ...(rpoMs === undefined ? [] : losses(fault, numbers, rpoMs)),
-    ...judgeLoad(fault.load, p99Ms),
+    ...judgeLoad(fault.load, p99Ms).map(({ measure }) => measure),
   ])
   if (measures.length === 0) return undefined
   const missed = measures.filter(({ holds }) => holds === false)

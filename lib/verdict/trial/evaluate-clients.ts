@@ -1,9 +1,8 @@
 import type { ServiceWindow } from '../checkers/interruption.ts'
 import { measureLoad } from '../checkers/carried-load.ts'
-import { judgeLoad } from '../checkers/load-limits.ts'
+import { judgeLoad, type LoadFinding } from '../checkers/load-limits.ts'
 import { breaksLimit } from '../checkers/outage.ts'
 import { bottleneckIn, bottleneckText, HARDLY_ANY, withoutBusyTime } from '../checkers/starved.ts'
-import type { Measure } from '../../base/model/scenario.ts'
 import {
   type Interruption,
   isSickZone,
@@ -169,11 +168,9 @@ function overLimitText(outage: Outage, limitMs: number): string {
   return `were unreliable for at least ${formatDuration(outage.unsteadyMs)}, and never became steady`
 }
 
-function withLoadLimits(service: TrialFindings, measures: readonly Measure[]): TrialFindings {
+function withLoadLimits(service: TrialFindings, findings: readonly LoadFinding[]): TrialFindings {
   const told = (wanted: boolean | undefined): string[] =>
-    measures
-      .filter(({ holds }) => holds === wanted)
-      .map(({ what, value, limit }) => `Under the fault, the ${what} (goal: ${limit}): ${value}.`)
+    findings.filter(({ measure }) => measure.holds === wanted).map(({ text }) => text)
   return {
     ...service,
     wrong: [
@@ -206,7 +203,9 @@ function blameOnOurSide(
   const bottleneck = load && bottleneckIn(load.busy, window)
   if (!bottleneck) return undefined
   const relieved = history.service(others, window, returned, (due) => withoutBusyTime(due, load))
-  if (breaksLimit(relieved[kind].outage, limitMs)) return undefined
+  const [{ outage }, { outage: left }] = [period[kind], relieved[kind]]
+  // A trial ends a fault as soon as its limit is broken, so any busy second would bring it below that.
+  if (breaksLimit(left, limitMs) || (!outage.recovered && left.badMs > outage.badMs / 2)) return undefined
   return { kind: 'own-limit', text: `${problem} That was only while ${bottleneckText(bottleneck)}` }
 }
 

@@ -83,19 +83,21 @@ export async function queryOfLoad(
       throw error
     })
   // Text without parameters may have several statements, each with a result.
-  const results: Result<object>[] = [answer].flat()
+  const results: Result<object>[] = Array.isArray(answer) ? answer : [answer]
   // After an error that a team's code has caught, a COMMIT rolls back without an error of its own.
   if (results[0]?.command === 'ROLLBACK' && !/^(ROLLBACK|ABORT)$/.test(wordsOf(text)[0] ?? ''))
     throw new Error('the transaction was rolled back, because one of its statements had failed')
   const last = results.findLast(({ fields }) => fields.length > 0) ?? results.at(-1)
-  const ids = new Map(last?.fields.map(({ name, dataTypeID }) => [name, dataTypeID]))
-  const typed = [...ids].flatMap(([name, id]) => {
-    const type = columnTypeOf(id)
-    return type ? [[name, type] as const] : []
-  })
+  const columnTypes = new Map<string, ColumnType>()
+  for (const { name, dataTypeID } of last?.fields ?? []) {
+    const type = columnTypeOf(dataTypeID)
+    // Of two columns with one name, a row has the last.
+    if (type) columnTypes.set(name, type)
+    else columnTypes.delete(name)
+  }
   return {
     rows: withAffectedRows(last?.rows ?? [], results.at(-1)?.rowCount ?? undefined),
-    types: new Map(typed),
+    types: columnTypes,
     hasEarlierRows: results.some((result) => result !== last && result.rows.length > 0),
   }
 }

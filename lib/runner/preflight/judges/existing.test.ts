@@ -85,3 +85,14 @@ test.for([
   const facts = { target: targetLike({}), nodes: [], pods, volumes: [], namespaces: [] }
   expect(judgeProduction(request, facts, zones, undefined)).toHaveLength(count)
 })
+
+test.for<[number, string[] | undefined, number]>([
+  [60, undefined, 0],
+  [61, undefined, 1],
+  [3000, [`${ORDERS.name}:3000`], 0],
+  [3001, [`${ORDERS.name}:3000`], 1],
+  [3000, [`${ORDERS.name}2:3000`], 1],
+])('a rate of %i with the allowed rates %j', ([rate, allowedRates, refusals]) => {
+  const consent = { databases: [ORDERS.name], ...(allowedRates && { allowedRates }) }
+  expect(judgeDatabases([{ ...ORDERS, rate }], consent)).toHaveLength(refusals)
+})

@@ -5,7 +5,8 @@ import { writeHistory } from '../../../traffic/agent/remote/history-file.ts'
 import type { RemoteAgent } from '../../../traffic/agent/remote/remote-agent.ts'
 import { APPLICATION } from '../../../base/model/application.ts'
 import type { OperationRecord } from '../../../base/model/operation.ts'
-import { LOAD_FACTS_FILE, type LoadFacts } from '../../../base/model/rate.ts'
+import { FACTS_FILE, factsFileText } from '../../../base/model/facts-file.ts'
+import type { LoadFacts } from '../../../base/model/rate.ts'
 import { writeFileAtomic } from '../../../base/std/atomic-file.ts'
 import { slug } from '../../../base/std/ids.ts'
 import type { ScenarioContext } from '../context.ts'
@@ -33,7 +34,7 @@ export async function writeHistories(
   for (const { zone, records } of histories) {
     await writeHistory(join(folder, `${zone}.ndjson`), records)
   }
-  await writeFileAtomic(join(folder, LOAD_FACTS_FILE), `${JSON.stringify(facts)}\n`)
+  await writeFileAtomic(join(folder, FACTS_FILE), factsFileText(facts))
   const data = {
     zones: histories.map((history) => summaryOf(history)),
     agents: agents.map(({ zone, pod, transport, clocks }) => ({

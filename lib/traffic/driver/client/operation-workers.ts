@@ -184,18 +184,14 @@ export class OperationWorkers implements Pool {
 
   /** A free worker. Once there are enough workers, they take turns. */
   #freeNow(): Worker | undefined {
-    if (this.#isGentle) {
-      this.#free.push(...this.#free.splice(0).filter((worker) => !this.#dropIfSpare(worker)))
-    }
-    const connecting = [...this.#all].filter(({ connection }) => !connection).length
-    const isHeldBack = this.#isGentle && connecting >= this.#inTurn
-    const isSmall = this.#all.size < this.#inTurn
-    const canGrow = this.#all.size < this.#maxConnections() && !isHeldBack
-    if (!isSmall) {
+    while (this.#all.size >= this.#inTurn) {
       const known = this.#free.shift()
-      if (known) return known
+      if (!known) break
+      if (!this.#isGentle || !this.#dropIfSpare(known)) return known
     }
-    if (!canGrow) return undefined
+    if (this.#all.size >= this.#maxConnections()) return undefined
+    const connecting = [...this.#all].filter(({ connection }) => !connection).length
+    if (this.#isGentle && connecting >= this.#inTurn) return undefined
     const worker: Worker = {}
     this.#all.add(worker)
     return worker

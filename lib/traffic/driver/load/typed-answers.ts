@@ -32,19 +32,22 @@ export function withColumnTypes(
 
 /** Adds to `copiedDates` those that `write` or `find` has returned. */
 export function noteCopiedDates(returned: unknown, results: readonly QueryResult[]): void {
+  const dates = datesIn(returned)
+  if (dates.length === 0) return
   const read = new Set(results.flatMap(({ rows }) => datesIn(rows)))
   const exactMs = new Set([...read].filter((date) => date instanceof ExactDate).map(Number))
   if (exactMs.size === 0) return
-  for (const date of datesIn(returned)) {
+  for (const date of dates) {
     const isCopy = !read.has(date) && !(date instanceof ExactDate) && exactMs.has(date.getTime())
     if (isCopy) copiedDates.add(date)
   }
 }
 
-function datesIn(value: unknown, depth: number = 0): Date[] {
-  if (value instanceof Date) return [value]
-  if (depth === MAX_DEPTH || !hasFields(value)) return []
-  return Object.values(value).flatMap((one) => datesIn(one, depth + 1))
+function datesIn(value: unknown, depth: number = 0, dates: Date[] = []): Date[] {
+  if (value instanceof Date) dates.push(value)
+  else if (depth < MAX_DEPTH && hasFields(value))
+    for (const one of Object.values(value)) datesIn(one, depth + 1, dates)
+  return dates
 }
 
 type Columns = Map<string, ColumnType | undefined>

@@ -3,7 +3,7 @@ import { found, record } from '../../checkers/testing/records.ts'
 import type { OperationRecord } from '../../../base/model/operation.ts'
 import { type ClientsVerdict, evaluateClients } from '../evaluate-clients.ts'
 import type { Problem } from '../findings.ts'
-import type { EarlierWrites, TrialCourse, TrialPlan } from '../record.ts'
+import type { ClientsFacts, EarlierWrites, TrialCourse, TrialPlan } from '../record.ts'
 import { TrialHistory } from '../trial-history.ts'
 
 /**
@@ -22,7 +22,7 @@ export interface Operation {
   readonly zone: string
   readonly at: number
 }
-export interface Given {
+export interface Given extends Pick<ClientsFacts, 'load' | 'background'> {
   readonly change?: (operation: Operation) => Partial<OperationRecord> | false
   readonly shows?: (write: Operation, read: Operation) => boolean
   /** Makes it a team's load, and says whether a read's client has a write's receipt. */
@@ -107,6 +107,8 @@ export function judge(given: Given = {}): ClientsVerdict['row'] & { verdict: Cli
     history,
     clockUncertaintyNs,
     earlierWrites: given.earlierWrites,
+    load: given.load,
+    background: given.background,
     onlyReads: given.onlyReads ?? false,
     problems: given.problems ?? [],
     doubts: doubts.map((text) => ({ kind: 'review', text })),

@@ -1,0 +1,76 @@
+import { expect, test, vi } from 'vitest'
+import type { BusySpan, Counted } from '../../../base/model/rate.ts'
+import { peakRateOf, sharesCores, untilCarried } from './stated-rate.ts'
+import { plainLoad } from './testing/plain-load.ts'
+
+/** Each second, so many of 900 operations are served with this latency. */
+function carry(served: number, latencyMs: number, busy: BusySpan[] = []): Promise<void> {
+  const background = Array.from({ length: 100 }, (_, second): Counted => {
+    const dueNs = second * 1e9
+    return {
+      zone: 'a',
+      kind: 'insert',
+      outcome: 'ok',
+      dueNs,
+      doneNs: dueNs + latencyMs * 1e6,
+      count: served,
+    }
+  })
+  const timeline = { span: (_kind: string, _step: object, work: () => Promise<void>) => work() }
+  return untilCarried({
+    context: Object.assign(Object.create(null), { run: { timeline } }),
+    nowNs: () => 40e9,
+    recordsSoFar: () => [],
+    loadFacts: { statedRate: 900, background, busy },
+  })
+}
+
+vi.mock(import('../../../base/std/poll.ts'), async (original) => ({
+  ...(await original()),
+  pollOrLast: async (_wait, look) => look(new AbortController().signal),
+}))
+
+test('a database carries a rate if it answers nearly all of it in time', async () => {
+  await expect(carry(895, 20)).resolves.toBeUndefined()
+  await expect(carry(600, 20)).rejects.toThrow('The database served 600 of 900 operations a second')
+  await expect(carry(900, 1500)).rejects.toThrow(
+    'served 900 of 900 operations a second before any fault, and 0 within',
+  )
+})
+
+test.for([
+  ['host', "the lab's machine"],
+  ['client', 'our own clients'],
+] as const)('a busy %s is named in place of the database', async ([of, name]) => {
+  const failure = carry(600, 20, [{ of, fromNs: 0, untilNs: 40e9 }])
+  await expect(failure).rejects.toThrow(
+    `The clients got answers to 600 of 900 operations a second before any fault, while ${name}`,
+  )
+})
+
+test.for([
+  [{ rate: 3000 }, 20, 980],
+  [{ rate: 3000, sets: 48 }, 20, 980],
+  [{ rate: 30 }, 10, undefined],
+  [{ rate: 30, sets: 48 }, 20, undefined],
+  [{ ratePerSecond: 200 }, 200, undefined],
+] as const)('%j logs %d operations a second in each zone', ([given, logged, rest]) => {
+  const { plan, background } = plainLoad({ name: 'n', zones: ['a', 'b', 'c'], ...given }, false)
+  expect([plan.ratePerSecond, background?.plan.ratePerSecond]).toEqual([logged, rest])
+})
+
+test('a rate is refused if the clients that a fault spares could not send it', () => {
+  expect(peakRateOf(3000, 3)).toBe(4500)
+  expect(() => peakRateOf(3000, 2)).toThrow('would have to send 6000')
+})
+
+test.for([
+  [['500m', '500m', '1'], false],
+  [['1', '1', '1'], true],
+  [['100m', '100m', undefined], true],
+] as const)('servers with the CPU limits %j share two cores: %s', ([limits, shares]) => {
+  const pods = limits.map((cpu) => ({
+    spec: { containers: [{ name: 'db', resources: { limits: cpu ? { cpu } : {} } }] },
+  }))
+  expect(sharesCores(pods, 'db', 2)).toBe(shares)
+})

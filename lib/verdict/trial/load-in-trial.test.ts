@@ -1,0 +1,70 @@
+import { expect, test } from 'vitest'
+import type { BusySpan, Counted } from '../../base/model/rate.ts'
+import { type Given, judge, S } from './testing/small-trial.ts'
+
+const busy = (from: number, until: number): BusySpan[] => [
+  { of: 'host', fromNs: from * S, untilNs: until * S },
+]
+/** Half of the writes time out for a minute. */
+const timeouts: Given['change'] = ({ what, at }) =>
+  what === 'write' &&
+  at >= 10 &&
+  at < 70 &&
+  (at % 4 === 0 ? { outcome: 'info', doneNs: (at + 5) * S } : { doneNs: (at + 2) * S })
+const counted = (outcome: Counted['outcome'], latencyMs: number): Counted[] => [
+  {
+    zone: 'b',
+    kind: 'insert',
+    outcome,
+    dueNs: 90 * S,
+    doneNs: 90 * S + latencyMs * 1e6,
+    count: 100,
+  },
+]
+const stated = { statedRate: 900, background: [], busy: [] }
+
+test.for<[string, Given, string[]]>([
+  ['a rate that is carried', { load: { ...stated, background: counted('ok', 80) } }, []],
+  [
+    'a rate that is not',
+    { load: { ...stated, background: counted('info', 80) } },
+    ['load-not-carried'],
+  ],
+  [
+    'a missed goal',
+    { load: { ...stated, background: counted('ok', 80) }, plan: { p99Ms: 50 } },
+    ['load-not-carried'],
+  ],
+  [
+    'a goal that a busy host has missed',
+    { load: { ...stated, background: counted('ok', 80), busy: busy(89, 92) }, plan: { p99Ms: 50 } },
+    ['own-limit'],
+  ],
+  [
+    'downtime on a busy host',
+    { change: timeouts, load: { ...stated, busy: busy(10, 80) } },
+    ['own-limit'],
+  ],
+  [
+    'downtime that outlasts the busy time',
+    { change: timeouts, load: { ...stated, busy: busy(10, 20) } },
+    ['over-limit'],
+  ],
+  [
+    'writes that nobody has looked for',
+    { background: { kept: 5, unjudged: 1 } },
+    ['unread-writes'],
+  ],
+])('%s', ([, given, problemKinds]) => {
+  expect(judge(given).problemKinds).toEqual(problemKinds)
+})
+
+test('the count of writes has those of the background load', () => {
+  expect(judge({ background: { kept: 5000, unjudged: 0 } }).loss?.acknowledged).toBe(5300)
+})
+
+test('a few busy seconds are no excuse if service is still down at the limit', () => {
+  const dark = { fromNs: 10 * S, untilNs: 44 * S, steadyNs: 20 * S }
+  const given = { change: timeouts, course: { dark } }
+  expect(judge({ ...given, load: { ...stated, busy: busy(10, 22) } }).problemKinds).toEqual(['over-limit'])
+})
