@@ -4,6 +4,7 @@ import type { Shard } from '../runner/project/shard.ts'
 import { projectRoot } from '../runner/config/root.ts'
 import { nearest } from '../base/std/nearest.ts'
 import { UNNAMED, LONGEST_HOLD_MS } from '../base/model/choices.ts'
+import { parseSize, SIZE_EXPECTED } from '../base/model/fill.ts'
 import { rateSchema } from '../base/model/rate.ts'
 import { durationMs } from '../base/std/duration.ts'
 
@@ -70,6 +71,13 @@ export function rate(value: string): number {
   const { data, error } = rateSchema.safeParse(/^\d+$/.test(value) ? Number(value) : value)
   if (error) throw new InvalidArgumentError(`It ${error.issues[0]?.message}.`)
   return data
+}
+
+/** Parses `--size` into bytes. */
+export function size(value: string): number {
+  const bytes = parseSize(value)
+  if (bytes === undefined) throw new InvalidArgumentError(`It ${SIZE_EXPECTED}.`)
+  return bytes
 }
 
 /** Parses an amount of money. */

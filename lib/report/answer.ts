@@ -11,7 +11,9 @@ import {
 import type { FaultNumbers } from '../base/model/fault-numbers.ts'
 import { setupOfId } from '../base/model/run-time.ts'
 import { listOf } from '../base/std/list-of.ts'
+import { SIZE_EVIDENCE } from '../base/model/scenario.ts'
 import { loadSentences } from './carried-load.ts'
+import { dataSentences } from './data-sentences.ts'
 import { adviceFor, openResults, overloadAdvice } from './explain.ts'
 import { type ReceiptsView, receiptsView } from './missed-receipts.ts'
 import { isUnfinished } from './missing-result.ts'
@@ -224,6 +226,7 @@ function sectionsOf(
         title: 'Load',
         items: plain([...new Set(results.flatMap(loadInTrial).toReversed())].toReversed()),
       },
+      { title: 'Data', items: plain(dataInTrials(results)) },
       { title: 'Risks', items: risks.map((risk) => riskItem(risk)) },
     ]),
     background: filled([
@@ -232,6 +235,17 @@ function sectionsOf(
       { title: 'Not tried', items: plain(notTried) },
     ]),
   }
+}
+
+/** The size before the first trial, and what each has found of the filled rows. */
+function dataInTrials(results: readonly ScenarioResult[]): string[] {
+  const trials = results.filter(({ zoneTest }) => zoneTest)
+  const texts = trials.flatMap(({ evidence }, at) =>
+    dataSentences({
+      evidence: evidence.filter(({ check }) => at === 0 || check !== SIZE_EVIDENCE),
+    }),
+  )
+  return [...new Set(texts)]
 }
 
 function loadInTrial({ zoneTest, numbers = [] }: ScenarioResult): string[] {

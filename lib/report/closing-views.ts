@@ -8,6 +8,7 @@ import { faultSummary, type FaultSummaryRow } from './fault-summary.ts'
 import { recoverySentences } from './recovery-text.ts'
 import { withCustomNames } from '../base/model/custom-fault.ts'
 import { setupOfId } from '../base/model/run-time.ts'
+import { dataSentences } from './data-sentences.ts'
 import { loadSentences } from './carried-load.ts'
 import { firstFew } from '../base/std/list-of.ts'
 
@@ -23,6 +24,12 @@ export function closingViews(summary: RunSummary): AnswerView[] {
     .find(({ check }) => check === RATE_EVIDENCE)
   const untested = [
     { title: 'Load', items: itemsOf(summary.results, (result) => statedLoadIn(result, summary)) },
+    {
+      title: 'Data',
+      items: itemsOf(summary.results, (result) =>
+        isAnswered(result, summary) ? [] : dataSentences(result),
+      ),
+    },
     { title: 'Stale reads', items: staleItems(summary.results) },
     {
       title: 'Faults that --hold has not prolonged',
@@ -50,15 +57,16 @@ export function closingViews(summary: RunSummary): AnswerView[] {
   return [{ ...view, text, findings, receipts, ...(!isShown && { rows: [] }) }]
 }
 
-/** An answer tells the load of its own trials. */
-function statedLoadIn(
-  { id, zoneTest, numbers = [] }: ScenarioResult,
-  { zoneLoss = [] }: RunSummary,
-): string[] {
-  const isAnswered = zoneLoss.some(
-    ({ headline, setup = setupOfId(id) }) => headline && setup === setupOfId(id),
+/** An answer tells the load and the data of its own trials. */
+function isAnswered({ id, zoneTest }: ScenarioResult, { zoneLoss = [] }: RunSummary): boolean {
+  return (
+    zoneTest !== undefined &&
+    zoneLoss.some(({ headline, setup = setupOfId(id) }) => headline && setup === setupOfId(id))
   )
-  if (zoneTest && isAnswered) return []
+}
+
+function statedLoadIn(result: ScenarioResult, summary: RunSummary): string[] {
+  const { numbers = [] } = isAnswered(result, summary) ? {} : result
   return numbers.flatMap(({ load }) =>
     (load?.statedRate ?? load?.sharesCores) ? loadSentences(load) : [],
   )

@@ -1,3 +1,4 @@
+import type { Filler } from './fill.ts'
 import type { LookupFunction } from 'node:net'
 import type { OperationAnswer, PlannedOperation } from './operation.ts'
 import type { LoadChannel } from './load.ts'
@@ -147,6 +148,8 @@ export interface Connection<Details = unknown> {
     use: (channel: LoadChannel) => Promise<OperationAnswer>,
     latest?: true,
   ): Promise<OperationAnswer>
+  /** @internal For the setting `size`. */
+  readonly filler?: Filler
   /** Ends the connection at once, also in the middle of an operation. */
   close(): void | Promise<void>
 }

@@ -31,6 +31,7 @@ interface SetupOptions {
   readonly manifestsDigest?: string
   readonly operators?: readonly string[]
   readonly rates?: Readonly<Record<string, number>>
+  readonly sizes?: Readonly<Record<string, number>>
 }
 
 const FACTS = new Map<z.ZodType, OptionFacts>()
@@ -169,6 +170,13 @@ export const runOptionsSchema = z.object({
     name: 'the rate',
     sameIn: EVERYWHERE,
     ofSetup: ({ rates }, setup) => rates?.[setup],
+  }),
+  size: option(z.number().exactOptional(), { flag: '--size', sameIn: [] }),
+  /** The bytes that fill each setup's database, from that flag or from the settings. */
+  sizes: option(z.record(z.string(), z.number()).exactOptional(), {
+    name: 'the size',
+    sameIn: EVERYWHERE,
+    ofSetup: ({ sizes }, setup) => sizes?.[setup],
   }),
 
   // The planning of a run finds the rest.

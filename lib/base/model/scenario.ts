@@ -277,3 +277,7 @@ export const HOLD_EVIDENCE = 'the effect of --hold'
 
 /** The name of the evidence which says how old the reads were. */
 export const STALENESS_EVIDENCE = 'how old was what replicas showed'
+
+/** The `check` of the evidence with the size that the servers report, and of that about the filled rows. */
+export const SIZE_EVIDENCE = 'the size of the data'
+export const FILL_EVIDENCE = 'the filled rows are kept'

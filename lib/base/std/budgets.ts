@@ -154,6 +154,10 @@ export const BUDGETS = {
   clientsServed: 60_000,
   /** One more of the clients' last reads to be answered, while they are repeated. */
   lastReads: 60_000,
+  /** A few megabytes of a fill to be written or read, with all tries. */
+  fillStep: 120_000,
+  /** The search for the filled rows. What it has not reached by then is left out. */
+  fillCheck: 90_000,
   /** Clients to be served steadily again. It is longer than the default limit on downtime. */
   clientsSteady: 160_000,
   /** The hold of a fault to end. No hold is longer than 15 minutes. */

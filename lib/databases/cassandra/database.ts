@@ -1,4 +1,4 @@
-import { leaveRing, nodetool, readRing } from './driver/nodetool.ts'
+import { leaveRing, nodetool, parseLargestLoad, readRing } from './driver/nodetool.ts'
 import type { KnownNode } from './driver/pod-session.ts'
 import { confusedNodes, hostIdAt, knowJust, ringProblems, type RingView } from './driver/ring.ts'
 import { LOAD_KEYSPACE } from './driver/load-schema.ts'
@@ -24,6 +24,13 @@ export const cassandra: Database = {
   leave: leaveRing,
   startRefusal,
   operationTimeoutMs: CONNECT_TIMEOUT_MS + READ_TIMEOUT_MS,
+  async dataBytes({ run }, deployment) {
+    const asked = (await deployment.placements()).find(({ ready }) => ready)
+    return (
+      asked &&
+      parseLargestLoad(await nodetool(run.cluster, deployment.execTarget(asked.pod), ['status']))
+    )
+  },
   replicas: {
     madeEqualBy: 'hints, or the read repair of the clients’ own reads',
     hint: 'Were hints kept for as long as the replica was away (max_hint_window)?',

@@ -5,6 +5,7 @@ import { isMissingRight } from './driver/sql-failure.ts'
 import { type ServerHealth, serverProblems } from '../sql-zones/server-problems.ts'
 import { OPERATION_DEADLINE_MS } from '../sql/operation-client.ts'
 import { type PodConnection, SqlError } from '../sql/pod-connection.ts'
+import { fullestServer } from '../sql/data-size.ts'
 import { readSetOnServer } from '../sql/server-sets.ts'
 import { mysqlFacts } from './facts.ts'
 import { LoginRefusedError } from '../../traffic/driver/login/login-problem.ts'
@@ -16,6 +17,12 @@ import type { Deployment } from '../../runner/scenario/deployment/deployment.ts'
 import { connectionWith } from './connections.ts'
 import { healthOf, isInGroup, type ServerView, writableReplicas } from './topology.ts'
 
+/** The sizes in `information_schema.tables` may be a day old. MariaDB has the second name. */
+const DATA_BYTES = ['innodb_tablespaces', 'innodb_sys_tablespaces'].map(
+  (table) =>
+    `SELECT COALESCE(SUM(file_size), 0) AS bytes FROM information_schema.${table} WHERE name LIKE '%/%'`,
+)
+
 /** MySQL or MariaDB: a primary with replicas, a group that elects its primary, or Galera. */
 export const mysql: Database = {
   facts: mysqlFacts,
@@ -26,6 +33,8 @@ export const mysql: Database = {
     deployment.memberIds.read(placements, (pod) => uuidIfAnswered(context, deployment, pod)),
   memberId: ({ context, deployment, name }) => uuidOf(context, deployment, name),
   operationTimeoutMs: OPERATION_DEADLINE_MS,
+  dataBytes: (context, deployment) =>
+    fullestServer(deployment, (pod) => connectionWith(context, deployment, pod), DATA_BYTES),
   replicas: {
     madeEqualBy: 'replication',
     hint: 'Does every replica follow the primary?',

@@ -7,6 +7,8 @@ export const mysqlFacts = {
   title: 'MySQL',
   port: 3306,
   clientSettings: ['writesTo', 'readsFrom', 'statements', 'load'],
+  // The binary log has all rows once more.
+  roomFor: (bytes) => 2.5 * bytes + 2 ** 29,
   fewestReplicas: { count: 2, why: 'each row is to be on a primary and a replica' },
   setups: ['mysql', 'mysql-semisync', 'mysql-group', 'galera'],
   // The variables of the official images, which don't start without one of them, and of Bitnami's.

@@ -4,11 +4,15 @@ import type { Deployment } from '../../runner/scenario/deployment/deployment.ts'
 import { pollOrLast } from '../../base/std/poll.ts'
 import { type ServerHealth, serverProblems } from '../sql-zones/server-problems.ts'
 import { OPERATION_DEADLINE_MS } from '../sql/operation-client.ts'
+import { fullestServer } from '../sql/data-size.ts'
 import { readSetOnServer } from '../sql/server-sets.ts'
 import { serviceProblems } from './cloudnative-pg/cluster.ts'
 import { connectionWith } from './connections.ts'
 import { hasApplied, hasFollowers, serverFacts } from './driver/replication.ts'
 import { postgresqlFacts } from './facts.ts'
+
+const DATA_BYTES =
+  "SELECT sum(pg_database_size(oid)) AS bytes FROM pg_database WHERE NOT datistemplate AND has_database_privilege(oid, 'CONNECT')"
 
 /** PostgreSQL with one primary and its standbys. */
 export const postgresql: Database = {
@@ -19,6 +23,8 @@ export const postgresql: Database = {
   memberIds: () => Promise.resolve(new Map()),
   memberId: () => Promise.resolve(undefined),
   operationTimeoutMs: OPERATION_DEADLINE_MS,
+  dataBytes: (context, deployment) =>
+    fullestServer(deployment, (pod) => connectionWith(context, deployment, pod), [DATA_BYTES]),
   replicas: {
     madeEqualBy: 'replication',
     hint: 'Does every standby follow the primary?',

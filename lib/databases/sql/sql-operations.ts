@@ -27,7 +27,7 @@ export interface OperationConnection extends LoadConnection {
   /** Runs one statement with `?` for its parameters. Returns its rows; none if it has no result. */
   query(
     statement: string,
-    parameters: readonly (string | number)[],
+    parameters: readonly (string | number | Buffer)[],
   ): Promise<readonly Readonly<Record<string, unknown>>[]>
   /** Runs a team's statement with bound parameters. Each row is a list. */
   execute(

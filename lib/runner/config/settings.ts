@@ -8,6 +8,7 @@ import { applicationRequests, checkApplication, headerName } from './application
 import { definitionsSchema, setupName } from './definitions.ts'
 import { statementsSchema } from '../../base/model/statements.ts'
 import { DEFAULT_VERSION, LAB_VERSIONS } from '../../base/model/kubernetes-version.ts'
+import { parseSize, SIZE_EXPECTED } from '../../base/model/fill.ts'
 import { rateSchema } from '../../base/model/rate.ts'
 import { loadFileSchema } from '../../base/model/load.ts'
 
@@ -133,6 +134,11 @@ const database = z.strictObject({
   statements: statementsSchema.exactOptional(),
   /** The operations a second of all zones together, for a test with [your real load](../guides/real-load.md). */
   rate: rateSchema.exactOptional(),
+  /** How much data [fills the database](../guides/real-load.md#the-size) before the first fault, such as `2Gi`. */
+  size: z
+    .string(SIZE_EXPECTED)
+    .refine((text) => parseSize(text) !== undefined, SIZE_EXPECTED)
+    .exactOptional(),
   /** The service that uses the database. Clients call it too, and it must survive as well. */
   application: application.exactOptional(),
 })
@@ -339,6 +345,7 @@ export function accessOf({ databases = {} }: Settings): AccessBySystem {
           existing: _existing,
           copyOf: _copyOf,
           rate: _rate,
+          size: _size,
           ...access
         },
       ]) => (Object.keys(access).length === 0 ? [] : [[name, access] as const]),

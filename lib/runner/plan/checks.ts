@@ -14,6 +14,7 @@ import type { PreparedSetup } from '../preflight/prepare-setup.ts'
 import { setupsOf } from '../project/setup-manifests.ts'
 import { judgeQuota } from '../preflight/judges/quota.ts'
 import { checkLoads } from './check-loads.ts'
+import { checkSizes, freeOnLabDisk } from './check-sizes.ts'
 
 /**
  * Checks what needs no cluster.
@@ -27,6 +28,9 @@ export async function checkBeforeTarget(planned: PlannedRun): Promise<void> {
   await obstacles.check(() => checkBeforeStart(target, chosen, options.access))
   await obstacles.check(() => checkOwnApplications(selected, options))
   await obstacles.check(() => checkLoads(selected, options))
+  await obstacles.check(() =>
+    checkSizes(options, target.kind === 'lab' ? freeOnLabDisk : undefined),
+  )
   obstacles.refuse()
 }
 

@@ -18,6 +18,7 @@ import { answersFirst, chooseScenarios, isBare, withHold } from './choose-scenar
 import { type FoundOptions, findOptions, type OptionFlags } from './find-options.ts'
 import type { PlannedRun } from './planned-run.ts'
 import { notesOnLoads } from './check-loads.ts'
+import { notesOnSizes } from './check-sizes.ts'
 import { notesOnLeftOutDatabases } from './suites.ts'
 import { shellWord } from '../../base/std/shell-word.ts'
 import { trialFlags } from '../../base/model/trial-kinds.ts'
@@ -63,6 +64,7 @@ async function newRun(known: readonly ScenarioInfo[], asked: RunRequest): Promis
       ...notes,
       ...notesOnLeftOutDatabases(all, request),
       ...notesOnLoads(selected, found.options),
+      ...notesOnSizes(found.options),
       ...found.notes,
     ],
   }
@@ -109,7 +111,7 @@ async function resumedRun(known: readonly ScenarioInfo[], request: RunRequest): 
   }
   const same = { ...(existingAsked !== undefined && { existing: existingAsked }), ...request }
   const found = await findOptions(
-    { require: kept.require, rate: kept.rate, ...same, manifests },
+    { require: kept.require, rate: kept.rate, size: kept.size, ...same, manifests },
     unfinished,
   )
   const options: RunOptions = { ...kept, ...found.options, resumes: summary.runId }

@@ -149,7 +149,7 @@ async function describeOn(
   const prepare = (some: readonly ScenarioInfo[], where: string): Promise<PreparedSetup[]> =>
     prepareSetups(
       setupsOf(some),
-      { manifests, access, operators },
+      { manifests, access, operators, sizes: options.sizes },
       {
         target: { ...found, kind, namespace: where },
         runId: FUTURE_RUN_ID,

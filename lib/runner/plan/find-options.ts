@@ -1,4 +1,5 @@
 import { hash } from 'node:crypto'
+import { parseSize } from '../../base/model/fill.ts'
 import { optionsOfFlags, type RunOptions } from '../../base/model/run-options.ts'
 import type { ScenarioInfo } from '../../base/model/scenario.ts'
 import { durationMs } from '../../base/std/duration.ts'
@@ -27,6 +28,7 @@ export interface OptionFlags extends TargetOptions, Omit<Params, 'target'>, Oper
   readonly timeLimit?: number
   readonly parallel?: number
   readonly rate?: number | undefined
+  readonly size?: number | undefined
   readonly sabotage?: string | undefined
 }
 
@@ -51,7 +53,12 @@ export async function findOptions(
   const { settings = {}, sabotage } = request
   const discoveries = await discoverFor(selected, request)
   const existing = foundIn(discoveries)
-  const rates = ratesOf(selected, request)
+  const { databases = {} } = settings
+  const rates = bySetup(selected, (setup) => request.rate ?? databases[setup]?.rate)
+  const sizes = bySetup(
+    selected,
+    (setup) => request.size ?? parseSize(databases[setup]?.size ?? ''),
+  )
   const running = Object.entries(existing).map(([setup, found]) => {
     const rate = rates[setup]
     return [setup, rate === undefined ? found : { ...found, rate }] as const
@@ -81,6 +88,7 @@ export async function findOptions(
     ...(Object.keys(manifests).length > 0 && { manifestsDigest: await digestOf(manifests) }),
     ...(operators && { operators: workloadsOfOperators(operators) }),
     ...(Object.keys(rates).length > 0 && { rates }),
+    ...(Object.keys(sizes).length > 0 && { sizes }),
     ...(settings.goals && { goals: goalsOf(settings.goals) }),
     ...(settings.accept?.length ? { accept: settings.accept } : {}),
     ...(sabotage !== undefined && { sabotage }),
@@ -90,16 +98,16 @@ export async function findOptions(
   return { options, operators, discoveries, notes }
 }
 
-/** The flag replaces the setting of each setup. */
-function ratesOf(
+/** The values of the chosen setups that have one. */
+function bySetup(
   selected: readonly ScenarioInfo[],
-  { rate, settings }: OptionFlags,
+  valueOf: (setup: string) => number | undefined,
 ): Record<string, number> {
-  const rates = setupsOf(selected).flatMap((setup) => {
-    const own = rate ?? settings?.databases?.[setup]?.rate
-    return own === undefined ? [] : [[setup, own] as const]
+  const values = setupsOf(selected).flatMap((setup) => {
+    const value = valueOf(setup)
+    return value === undefined ? [] : [[setup, value] as const]
   })
-  return Object.fromEntries(rates)
+  return Object.fromEntries(values)
 }
 
 /** Leaves out Secrets: charts make new passwords each time, and a digest could give one away. */

@@ -7,6 +7,8 @@ import type { Obstacle } from '../../cluster/manifests/stand-ins/stand-in.ts'
 import { type Destination, tryToPlace } from '../../cluster/manifests/transform/place-manifests.ts'
 import type { Inventory } from '../../discovery/recognition/inventory.ts'
 import { setupInventory } from '../project/setup-manifests.ts'
+import { databaseOf } from '../../discovery/recognition/known-databases.ts'
+import { withLargerVolumes } from './fill-room.ts'
 import { standInsOfNodes, withStandIns } from './stand-ins.ts'
 
 /** What the user has given for the setups of a run. */
@@ -14,6 +16,8 @@ export interface SetupSources {
   /** The path for each setup that is the user's. */
   readonly manifests: Readonly<Record<string, string>>
   readonly access?: AccessBySystem | undefined
+  /** See `RunOptions`. The volumes of a sample grow with them. */
+  readonly sizes?: Readonly<Record<string, number>> | undefined
   /** Those that are still to be installed. */
   readonly operators?: GivenOperators | undefined
 }
@@ -59,7 +63,11 @@ export async function prepareSetup(
 ): Promise<PreparedSetup> {
   const access = sources.access?.[name]
   const inventory = await setupInventory(name, manifests)
-  const adapted = await withStandIns(inventory.objects, target, { ...place, access, operators })
+  const size = name in manifests ? undefined : sources.sizes?.[name]
+  const room = size === undefined ? undefined : databaseOf(name)?.roomFor?.(size)
+  const written =
+    room === undefined ? inventory.objects : withLargerVolumes(inventory.objects, room)
+  const adapted = await withStandIns(written, target, { ...place, access, operators })
   const placed = tryToPlace(adapted.objects, target, place.runId)
   return {
     name,

@@ -83,6 +83,8 @@ export class ScenarioContext implements DatabaseContext, AsyncDisposable {
    * The database that the scenario's body asks for. If it is set, its steady state is proven first.
    */
   database: Database | undefined
+  /** Runs once the deployment is healthy, and before the scenario gets it. */
+  afterDeploy: (() => Promise<void>) | undefined
   readonly faultState: FaultState = {
     caused: [],
     harmWatch: undefined,
@@ -280,6 +282,7 @@ export class ScenarioContext implements DatabaseContext, AsyncDisposable {
     await this.run.timeline.span('step', { text: 'prove steady state' }, () =>
       proveSteadyState(this, deployment),
     )
+    await this.afterDeploy?.()
     await noteRisks(this.control, deployment)
   }
 

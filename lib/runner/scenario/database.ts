@@ -35,6 +35,11 @@ export interface Database extends DatabaseTraits {
   /** The database's own id for the node in a pod that came back; undefined if it can't be told. */
   readonly memberId: (pod: MemberPod, address: string) => Promise<string | undefined>
   readonly replicas: Replicas
+  /** The size of the data on the server that has most, as it reports itself. */
+  readonly dataBytes?: (
+    context: DatabaseContext,
+    deployment: Deployment,
+  ) => Promise<number | undefined>
 }
 
 /** How copies of rows become equal, and how to read each copy. */

@@ -179,13 +179,13 @@ async function openNewRun(
   const cluster = await Cluster.connect({ kubeconfig, context })
   const existing = await orAbsent(cluster.core.readNamespace({ name: namespace }))
   const kept = await reuseOrUndoKept(options, started)
-  const { manifests, access } = options.options
+  const { manifests, access, sizes } = options.options
   // Only the lab has changed since the checks, and it has no snapshot from them.
   const seen = snapshot ?? snapshotOf(cluster)
   // The operators are installed by now.
   const setups = await prepareSetups(
     [...new Set([...setupsOf(options.selected), ...Object.keys(manifests)])],
-    { manifests, access },
+    { manifests, access, sizes },
     { target, runId, cluster: seen },
   )
   const { refusals, withoutNode } = await checkOnCluster(

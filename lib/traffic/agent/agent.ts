@@ -9,6 +9,7 @@ import type { OperationRecord } from '../../base/model/operation.ts'
 import { messageOf } from '../../base/std/message-of.ts'
 import { agendaOf, ordersSchema } from '../workloads/agenda.ts'
 import { AgentState } from './agent-state.ts'
+import { type FillAnswer, type FillRequest, takeFillStep } from './fill.ts'
 import { LoopWatch } from './loop-watch.ts'
 import { OpenLoop } from './open-loop.ts'
 import type {
@@ -132,6 +133,13 @@ export class Agent {
       const stack = isFinal && error.cause instanceof Error ? error.cause.stack : undefined
       return { problem: messageOf(error), stack, isFinal, isUnsent }
     }
+  }
+
+  async fill(request: FillRequest): Promise<FillAnswer> {
+    if (!this.#database) throw new AgentRefusal('No schedule has named a database.')
+    return this.#database
+      .aside((connection) => takeFillStep(connection, request))
+      .catch((error: unknown) => ({ problem: messageOf(error) }))
   }
 
   /** Takes receipts to look for. Only the sample is durable: a new process is told the others again. */

@@ -14,6 +14,7 @@ import { busySpanSchema } from '../../base/model/rate.ts'
  *     POST /piece?of=DIGEST&index=N   a part of a client's orders as JSON, gzip and base64
  *     POST /load                      LoadRequest; the schedule is durable when it is answered
  *     POST /set-up                    one try of the driver's setUp, after a load; SetUpAnswer
+ *     POST /fill                      FillRequest, after a load; FillAnswer
  *     POST /receipts                  receipts of a team's load, for the reads; answers the status
  *     POST /start                     StartRequest; answers the status
  *     POST /take-over                 TakeOverRequest; answers the status

@@ -3,6 +3,7 @@ import { once } from 'node:events'
 import { text } from 'node:stream/consumers'
 import { ZodError } from 'zod'
 import { type Agent, AgentRefusal } from './agent.ts'
+import { fillRequest } from './fill.ts'
 import {
   AGENT_HEADER,
   loadRequest,
@@ -58,6 +59,8 @@ async function answer(agent: Agent, request: IncomingMessage): Promise<string> {
       break
     case 'POST /set-up':
       return JSON.stringify(await agent.setUp())
+    case 'POST /fill':
+      return JSON.stringify(await agent.fill(fillRequest.parse(JSON.parse(await text(request)))))
     case 'POST /receipts':
       await agent.learn(receiptsRequest.parse(JSON.parse(await text(request))))
       break

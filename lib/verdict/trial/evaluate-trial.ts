@@ -1,10 +1,11 @@
 import type { Cause } from '../../base/model/risk.ts'
 import type { ZoneTest } from '../../base/model/zone-trial.ts'
+import { judgeFilledRows } from '../checkers/filled-rows.ts'
 import { fillingVolume, harmCauses, healedEarlyText, unwatchedVolumes } from '../harm.ts'
 import { evaluateApplication } from './evaluate-application.ts'
 import { evaluateClients } from './evaluate-clients.ts'
 import { findCauses } from './find-causes.ts'
-import { type Checks, conclusionOf, type Doubt } from './findings.ts'
+import { type Checks, conclusionOf, type Doubt, type Problem } from './findings.ts'
 import { pinnedWriterDoubts } from './pinned-writer.ts'
 import type { TrialRecord } from './record.ts'
 import { evaluateSecondFailure } from './second-failure.ts'
@@ -44,9 +45,13 @@ export function evaluateTrial(record: TrialRecord): TrialVerdict {
     ...findCauses(plan, database, course, before.risks),
     ...(application?.causes ?? []),
   ]
+  const filled = record.filled && judgeFilledRows(record.filled)
+  const unread = (filled?.unknown ?? []).map((text): Doubt => ({ kind: 'unread-writes', text }))
   // It comes last, because a trial that ends badly often has no such review.
-  const unknown = [...database.data.unknown, ...lastReviewDoubts(record)]
-  const checks = { service: database.service, data: { ...database.data, unknown } }
+  const unknown = [...database.data.unknown, ...unread, ...lastReviewDoubts(record)]
+  const lost = (filled?.wrong ?? []).map((text): Problem => ({ kind: 'lost-filled-rows', text }))
+  const wrong = [...database.data.wrong, ...lost]
+  const checks = { service: database.service, data: { ...database.data, wrong, unknown } }
   const filling = fillingVolume(volumes)
   const trial = {
     zone,

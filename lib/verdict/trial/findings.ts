@@ -3,6 +3,7 @@ export interface Problem {
   readonly kind:
     | 'lost-writes'
     | 'lost-earlier-writes'
+    | 'lost-filled-rows'
     | 'duplicated-writes'
     | 'refused-writes'
     | 'two-primaries'

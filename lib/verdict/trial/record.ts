@@ -1,5 +1,6 @@
 import type { ServiceWindow } from '../checkers/interruption.ts'
 import type { ApplicationRequests } from '../../base/model/application.ts'
+import type { FilledRows } from '../../base/model/fill.ts'
 import type { OperationRecord } from '../../base/model/operation.ts'
 import type { BackgroundWrites, LoadFacts } from '../../base/model/rate.ts'
 import type { Cause, Risk } from '../../base/model/risk.ts'
@@ -27,6 +28,8 @@ export interface TrialRecord {
   readonly pinnedWriter?: PinnedWriter | undefined
   readonly application?: ApplicationRecord | undefined
   readonly earlierWrites?: EarlierWrites | undefined
+  /** Absent without the setting `size`, and if `after` is. */
+  readonly filled?: FilledRows | undefined
   /** Empty unless the database is a running one. */
   readonly volumes: readonly VolumeSeries[]
   /** Absent if the trial did not get there, or if the database was not healthy again. */

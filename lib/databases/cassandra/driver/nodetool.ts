@@ -103,6 +103,16 @@ export function parseStatus(output: string): RingMember[] {
 /** `UN  10.1.0.2  103.81 KiB  32  100.0%  6f2c…  Rack1`; load and ownership may be `?`. */
 const MEMBER = /^([UD])([NLJM])\s+(\S+)\s.*\s([0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12})\s+(\S+)/
 
+/** The largest load in the output of `nodetool status`, in bytes. It leaves out what is only in memory. */
+export function parseLargestLoad(output: string): number | undefined {
+  const loads = Array.from(
+    output.matchAll(/^[UD][NLJM]\s+\S+\s+([\d.,]+) (bytes|[KMGT])/gm),
+    ([, amount = '', unit = '']) =>
+      Math.round(Number(amount.replace(',', '.')) * 1024 ** ('KMGT'.indexOf(unit) + 1)),
+  )
+  return loads.length === 0 ? undefined : Math.max(...loads)
+}
+
 /** Addresses of the replicas of a key, from `nodetool getendpoints`. */
 export async function readEndpoints(
   cluster: Cluster,

@@ -11,6 +11,7 @@ import { failureOf, isOutage } from './operation-outcome.ts'
 import type { CassandraOptions } from './access.ts'
 import { CONSISTENCY_CODE, QUERY_CONSISTENCY_CODE } from './consistency-code.ts'
 import { driverLogin } from './driver-login.ts'
+import { cassandraFiller } from './filler.ts'
 import { loadSchema } from './load-schema.ts'
 import { queryOfLoad, refuseWeakerLevel } from './load-query.ts'
 import { openSession } from './query-session.ts'
@@ -57,6 +58,7 @@ const driver: Driver<CassandraOptions> = {
         mayHappen()
         return operations.run(operation)
       },
+      filler: cassandraFiller(client, dataName, timeoutMs),
       lend: (use, latest) => operations.lend(use, latest),
       async setUp() {
         if (await operations.tryOwn()) return

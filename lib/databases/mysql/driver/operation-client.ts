@@ -56,7 +56,11 @@ const identityOf = (options: DriverOptions): string =>
 const driver: Driver = {
   async open(to) {
     const connection = await MySqlOperationConnection.open(to)
-    return sqlConnection(connection, to, { identity: identityOf(to.options), upsert })
+    return sqlConnection(connection, to, {
+      identity: identityOf(to.options),
+      upsert,
+      binaryType: 'BLOB',
+    })
   },
   async inspect(to) {
     const connection = await MySqlOperationConnection.open(to)
@@ -147,7 +151,7 @@ class MySqlOperationConnection implements OperationConnection {
 
   async query(
     statement: string,
-    parameters: readonly (string | number)[],
+    parameters: readonly (string | number | Buffer)[],
   ): Promise<readonly RowDataPacket[]> {
     const [rows] = await this.#connection.query<RowDataPacket[]>(statement, [...parameters])
     return Array.isArray(rows) ? rows : []

@@ -82,7 +82,7 @@ async function connect(
 export async function query(
   client: Client,
   statement: string,
-  parameters: readonly (string | number | null)[],
+  parameters: readonly (string | number | Buffer | null)[],
 ): Promise<readonly Readonly<Record<string, unknown>>[]> {
   let number = 0
   const numbered = statement.replaceAll('?', () => `$${(number += 1)}`)

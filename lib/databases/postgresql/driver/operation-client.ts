@@ -55,7 +55,11 @@ const driver: Driver = {
   async open(to) {
     const connection = await PostgresqlOperationConnection.open(to)
     if (to.isProxied && to.role === 'write') connection.selectPrefix = ON_PRIMARY
-    return sqlConnection(connection, to, { identity: identityWithLimit('transaction'), upsert })
+    return sqlConnection(connection, to, {
+      identity: identityWithLimit('transaction'),
+      upsert,
+      binaryType: 'BYTEA',
+    })
   },
   inspect,
   openSession,
@@ -115,7 +119,7 @@ class PostgresqlOperationConnection implements OperationConnection {
 
   query(
     statement: string,
-    parameters: readonly (string | number)[],
+    parameters: readonly (string | number | Buffer)[],
   ): Promise<readonly Readonly<Record<string, unknown>>[]> {
     if (statement === 'COMMIT') return this.queryOwn(statement, []).then(() => [])
     this.warning = undefined

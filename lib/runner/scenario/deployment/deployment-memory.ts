@@ -1,3 +1,4 @@
+import type { Fill } from '../../../traffic/agent/remote/fill-database.ts'
 import type { KeptWrites } from '../clients/earlier-writes.ts'
 import type { Layout } from '../zone-test/moved-pods.ts'
 
@@ -8,6 +9,8 @@ import type { Layout } from '../zone-test/moved-pods.ts'
 export interface DeploymentMemory {
   /** Set once `setUp` has loaded the user's data. */
   isFilled?: true
+  /** Set once it has the rows of the setting `size`. */
+  fill?: Fill
   /** Set once a recovery was awaited in vain. */
   isGivenUp?: true
   /** Set while these servers are known to take writes for separate clusters. No wait mends that. */

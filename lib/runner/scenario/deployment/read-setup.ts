@@ -34,10 +34,10 @@ export async function readSetup(
   file: string,
   onNote?: (text: string) => void,
 ): Promise<readonly ManifestObject[]> {
-  const { manifests, access } = run.options
+  const { manifests, access, sizes } = run.options
   const { objects, standIns, obstacles } = await prepareSetup(
     setupOf(file),
-    { manifests, access },
+    { manifests, access, sizes },
     {
       target: run.target,
       runId: run.deploymentId ?? run.id,

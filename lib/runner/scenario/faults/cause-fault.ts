@@ -23,6 +23,7 @@ import type { ClusterSnapshot } from '../../../cluster/kube/snapshot.ts'
 import { randomLetters } from '../../../base/std/ids.ts'
 import type { EventSink } from '../../../cluster/kube/changes.ts'
 import { FaultRecord, howEndedEarly, proveBefore } from './fault-record.ts'
+import { noteSize } from '../fill/note-size.ts'
 import { LastingWatch } from './lasting-watch.ts'
 import type { Timeline } from '../../run/timeline.ts'
 import { watchingNewNodes } from './watching-new-nodes.ts'
@@ -41,6 +42,7 @@ export async function causeFault<Params, Plan extends FaultPlan, Effect extends 
 ): Promise<ActiveFault<Plan, Effect>> {
   refuseUndeclared(context, fault.name)
   await context.ready()
+  if (context.faultState.caused.length === 0) await noteSize(context)
   const title = titleOf(fault)
   const guards = newGuards()
   const announced = new FaultEvents(context.run, title)

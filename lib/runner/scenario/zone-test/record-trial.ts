@@ -8,6 +8,7 @@ import type {
   LastReview,
 } from '../../../verdict/trial/record.ts'
 import type { ScenarioContext } from '../context.ts'
+import { lookForFilledRows } from '../fill/filled-database.ts'
 import { notePrimary, noteRoles } from '../note-roles.ts'
 import { podToPin } from './cut-off-client.ts'
 import { lastReview } from './last-review.ts'
@@ -86,7 +87,8 @@ export async function recordTrial(
   const after = await timeline.span('step', { text: 'review the database again' }, () =>
     reviewAgain(trial, site),
   )
-  return { record: { ...record, after }, thrown }
+  const filled = await lookForFilledRows(context, database)
+  return { record: { ...record, after, filled }, thrown }
 }
 
 /** Starts the clients, and announces the trial. */

@@ -1,5 +1,7 @@
 import { STORY } from '../../../base/model/timeline.ts'
 import type { ZoneTest } from '../../../base/model/zone-trial.ts'
+import { FILL_EVIDENCE } from '../../../base/model/scenario.ts'
+import { judgeFilledRows } from '../../../verdict/checkers/filled-rows.ts'
 import { evaluateTrial } from '../../../verdict/trial/evaluate-trial.ts'
 import { stopRun } from '../../run/run-stop.ts'
 import { concludeAll } from '../checks.ts'
@@ -145,6 +147,9 @@ export abstract class ZoneTestFixture extends ClientsFixture<DatabaseOptions> {
     })
     const verdict = evaluateTrial(record)
     control.zoneTest(verdict.test)
+    const summary =
+      verdict.test.trial.survived && record.filled && judgeFilledRows(record.filled).summary
+    if (summary) control.evidence({ check: FILL_EVIDENCE, verdict: 'true', summary })
     this.#stopIfWeakened(verdict.test)
     if (thrown !== undefined && verdict.test.trial.survived !== false) throw thrown
     concludeAll(control, [...checksOf(verdict), ...raisedRiskChecks(verdict.test, run.options)])

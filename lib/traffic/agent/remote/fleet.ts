@@ -1,44 +1,18 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import { deadlineSignal } from '../../../base/std/deadline.ts'
-import { type ChangeLog, deletionOf, type EventSink } from '../../../cluster/kube/changes.ts'
-import { type Cluster, explainApiError, orAbsent } from '../../../cluster/kube/client/cluster.ts'
+import { explainApiError, orAbsent } from '../../../cluster/kube/client/cluster.ts'
 import { InconclusiveError } from '../../../base/model/errors.ts'
-import type { DatabaseAccess } from '../../../base/model/database-access.ts'
 import type { GivenReceipt, OperationRecord } from '../../../base/model/operation.ts'
-import type { Zone } from '../../../base/model/target.ts'
-import { randomLetters } from '../../../base/std/ids.ts'
 import { inTime, poll } from '../../../base/std/poll.ts'
 import { accessInZone, type OperationAccess } from '../../driver/client/access.ts'
-import { loginMount } from '../../driver/login/login-files.ts'
 import { type Agenda, agendaOf, type Orders } from '../../workloads/agenda.ts'
 import { completeHistory } from '../../workloads/complete-history.ts'
-import { bundleAgent, type BundledDatabase } from '../bundle.ts'
-import { agentConfigMap, agentPod } from './agent-pod.ts'
 import { AgentFollower } from './follow-agent.ts'
+import { type FleetOptions, installAgents } from './install-agents.ts'
 import { type IsAway, LoadShares } from './load-shares.ts'
 import { ReceiptLog } from './receipt-log.ts'
-import { RemoteAgent } from './remote-agent.ts'
-import { readNodes } from '../../../cluster/kube/node-state.ts'
-import { AgentUnreachable, untilReached, reachAgent } from './transport.ts'
-import type { PodRules } from '../../../cluster/manifests/own-pod.ts'
-
-/** The cluster, the zones and the tools that agents are installed with. */
-export interface FleetOptions extends PodRules {
-  readonly cluster: Cluster
-  readonly database: BundledDatabase
-  readonly log: ChangeLog
-  readonly events: EventSink
-  readonly namespace: string
-  readonly labels: Readonly<Record<string, string>>
-  /** The database's credentials and TLS settings; their Secrets are mounted. */
-  readonly access?: DatabaseAccess
-  /** One agent for each zone; zones without a node are left out. */
-  readonly zones: readonly Zone[]
-  /** The most operations a second that one of them may have to send. */
-  readonly peakPerSecond?: number
-  /** The run's clock, nanoseconds since its start. */
-  readonly runNowNs: () => number
-}
+import type { RemoteAgent } from './remote-agent.ts'
+import { AgentUnreachable, untilReached } from './transport.ts'
 
 /** A zone's history, whole, on the run's clock. */
 export interface ZoneHistory {
@@ -68,6 +42,8 @@ const HEAD_START_NS = 1.5e9
 
 /** The agents of a scenario, one in each zone. */
 export class AgentFleet implements Disposable {
+  /** The journal's ids of its objects. */
+  readonly changes: readonly string[]
   readonly #options: FleetOptions
   readonly #members: readonly Member[]
   readonly #receipts: ReceiptLog
@@ -79,29 +55,19 @@ export class AgentFleet implements Disposable {
    * @throws InconclusiveError when one doesn't start or can't be reached
    */
   static async install(options: FleetOptions): Promise<AgentFleet> {
-    const { namespace, labels, zones, cluster } = options
-    const name = `zonefall-agent-${randomLetters(5)}`
-    const bundle = await bundleAgent(options.database)
-    await create(options, 'ConfigMap', name, () =>
-      cluster.core.createNamespacedConfigMap({
-        namespace,
-        body: agentConfigMap(name, labels, bundle),
-      }),
-    )
     const receipts = new ReceiptLog()
-    const members = await Promise.all(
-      zones
-        .filter(({ nodes }) => nodes.length > 0)
-        .map(async (zone): Promise<Member> => {
-          const place = { name: `${name}-${zone.name}`, configMap: name, zone }
-          const agent = await bringUp(options, place, receipts)
-          return { agent, isLost: false, loads: [] }
-        }),
-    )
-    return new AgentFleet(options, members, receipts)
+    const { agents, changes } = await installAgents(options, receipts)
+    const members = agents.map((agent): Member => ({ agent, isLost: false, loads: [] }))
+    return new AgentFleet(options, members, receipts, changes)
   }
 
-  private constructor(options: FleetOptions, members: readonly Member[], receipts: ReceiptLog) {
+  private constructor(
+    options: FleetOptions,
+    members: readonly Member[],
+    receipts: ReceiptLog,
+    changes: readonly string[],
+  ) {
+    this.changes = changes
     this.#receipts = receipts
     this.#options = options
     this.#members = members
@@ -323,67 +289,4 @@ export class AgentFleet implements Disposable {
     )
     return isThere ?? false
   }
-}
-
-async function bringUp(
-  options: FleetOptions,
-  place: { readonly name: string; readonly configMap: string; readonly zone: Zone },
-  receipts: ReceiptLog,
-): Promise<RemoteAgent> {
-  const { cluster, namespace, labels, pulls, ownPods, access, events, runNowNs } = options
-  const { name: pod, zone } = place
-  const names = zone.nodes.map(({ name }) => name)
-  const nodes = await readNodes(cluster, names)
-  await create(options, 'Pod', pod, () =>
-    cluster.core.createNamespacedPod({
-      namespace,
-      body: agentPod({
-        ...place,
-        nodes,
-        labels: { ...access?.clientLabels, ...labels },
-        pulls,
-        ownPods,
-        peakPerSecond: options.peakPerSecond,
-        login: loginMount(access ?? {}).sources,
-      }),
-    }),
-  )
-  const transport = await reachAgent(cluster, { namespace, pod })
-  const agent = new RemoteAgent({ zone: zone.name, pod }, transport, runNowNs, receipts)
-  await untilReached(() => agent.compareClocks())
-  await untilReached(() => agent.readOn())
-  const [sample] = agent.clocks.samples
-  events.emit({
-    kind: 'agent.ready',
-    subject: `zone/${zone.name}`,
-    text: `The agent of zone ${zone.name} is asked by ${transport.name === 'proxy' ? "the API server's proxy" : 'exec'}.`,
-    data: { pod, transport: transport.name, clockUncertaintyNs: sample?.uncertaintyNs },
-  })
-  return agent
-}
-
-async function create(
-  { log, namespace }: FleetOptions,
-  objectKind: 'ConfigMap' | 'Pod',
-  name: string,
-  make: () => Promise<unknown>,
-): Promise<void> {
-  await log.change(
-    {
-      action: `create ${objectKind} ${name}`,
-      undo: deletionOf(objectKind, namespace, name),
-    },
-    async () => {
-      try {
-        return await make()
-      } catch (error) {
-        throw new InconclusiveError(
-          `${objectKind} ${name} was refused: ${explainApiError(error)}`,
-          {
-            cause: error,
-          },
-        )
-      }
-    },
-  )
 }

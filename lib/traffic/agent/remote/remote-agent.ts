@@ -16,6 +16,7 @@ import {
   setUpAnswer,
   type TakeOverRequest,
 } from '../protocol.ts'
+import { type FillAnswer, fillAnswer, type FillRequest } from '../fill.ts'
 import { ChunkReader } from './chunk-reader.ts'
 import { ClockMap } from './clock-map.ts'
 import { KnownTakeovers } from './known-takeovers.ts'
@@ -97,6 +98,17 @@ export class RemoteAgent {
     const parsed = setUpAnswer.parse(JSON.parse(answer))
     if (parsed.sample !== undefined) this.#receipts.addSample(parsed.sample)
     return parsed
+  }
+
+  /** Takes one step of a fill. A schedule must be loaded. */
+  async fill(request: FillRequest): Promise<FillAnswer> {
+    const answer = await this.transport.call(
+      'POST',
+      '/fill',
+      JSON.stringify(request),
+      SCHEMA_CHANGE_MS + 10_000,
+    )
+    return fillAnswer.parse(JSON.parse(answer))
   }
 
   /** Tells the agent the receipts that it lacks, so that its reads look for the writes of all zones. */

@@ -1,4 +1,4 @@
-import type { DatabaseLogin, Driver } from '../../../base/model/driver.ts'
+import type { Connection, DatabaseLogin, Driver } from '../../../base/model/driver.ts'
 import type { OperationAnswer, PlannedOperation } from '../../../base/model/operation.ts'
 import { CONNECTION_LIFETIME_MS, type OperationAccess, SCHEMA_CHANGE_MS } from './access.ts'
 import { attempt, says } from './attempt.ts'
@@ -108,12 +108,19 @@ export class OperationClient {
   }
 
   /** Makes or removes the test data, in one try. @throws the driver's error; NoAnswerInTime */
-  async change(step: 'setUp' | 'tearDown', mayHappen?: () => void): Promise<void> {
+  change(step: 'setUp' | 'tearDown', mayHappen?: () => void): Promise<void> {
+    return this.aside((connection) => {
+      mayHappen?.()
+      return connection[step]()
+    })
+  }
+
+  /** Does some work on a new connection with the server that takes writes. It throws like `change`. */
+  async aside<Result>(work: (connection: Connection) => Promise<Result>): Promise<Result> {
     const endsAtMs = performance.now() + SCHEMA_CHANGE_MS
     const connection = await this.#dialer.open('write', SCHEMA_CHANGE_MS / 2)
-    mayHappen?.()
     try {
-      await withSignal(endsAtMs - performance.now(), () => connection[step]())
+      return await withSignal(endsAtMs - performance.now(), () => work(connection))
     } finally {
       void closeQuietly(connection)
     }

@@ -1,0 +1,86 @@
+import { statfs } from 'node:fs/promises'
+import { homedir } from 'node:os'
+import { dirname } from 'node:path'
+import { PreflightError } from '../../base/model/errors.ts'
+import { sizeText } from '../../base/model/fill.ts'
+import { labFolder } from '../../base/model/lab-folder.ts'
+import { databaseOf } from '../../discovery/recognition/known-databases.ts'
+import { workloadOf } from '../../discovery/recognition/recognize.ts'
+import { roomOf, volumeText } from '../preflight/fill-room.ts'
+import { setupInventory } from '../project/setup-manifests.ts'
+import type { RunOptions } from '../run/records.ts'
+
+/** For an operator whose objects zonefall can't read. */
+const USUAL_REPLICAS = 3
+
+type Sized = Pick<RunOptions, 'sizes' | 'manifests' | 'existing'>
+
+export function notesOnSizes({ sizes = {} }: Pick<Sized, 'sizes'>): string[] {
+  return Object.entries(sizes).map(
+    ([setup, bytes]) =>
+      `Each deployment of ${setup} is filled with ${sizeText(bytes)} first. The estimate of the time leaves that out.`,
+  )
+}
+
+/**
+ * Checks the setting `size`, before anything is deployed.
+ *
+ * @param freeBytes asks for the room on the lab's disk; undefined on other targets
+ * @throws PreflightError for a database that can't or must not be filled, and for a lack of room
+ */
+export async function checkSizes(
+  { sizes = {}, manifests, existing = {} }: Sized,
+  freeBytes: (() => Promise<number>) | undefined,
+): Promise<void> {
+  for (const [setup, bytes] of Object.entries(sizes)) {
+    const [facts, size] = [databaseOf(setup), sizeText(bytes)]
+    if (existing[setup]) {
+      throw new PreflightError(
+        `zonefall never fills a running database, such as ${existing[setup].name}.`,
+        {
+          hint: 'Leave the size out, or test a copy with --copy-of.',
+        },
+      )
+    }
+    if (!facts?.roomFor) {
+      throw new PreflightError(
+        `zonefall can't fill ${facts?.title ?? setup}. The size works for Cassandra, MySQL, MariaDB and PostgreSQL.`,
+        {
+          hint: 'Leave it out, and load your own data with a Job, or in the setUp of eachZone().',
+        },
+      )
+    }
+    const needed = facts.roomFor(bytes)
+    const inventory = await setupInventory(setup, manifests)
+    const workload = inventory.operator ? undefined : workloadOf(inventory, facts)
+    const sets = workload?.sets.map(({ statefulSet }) => statefulSet) ?? []
+    // The volumes of a sample grow.
+    const small =
+      setup in manifests && roomOf(inventory.objects, sets).find((one) => one.bytes < needed)
+    if (small) {
+      throw new PreflightError(
+        `With ${size} of data, each server of ${setup} needs about ${sizeText(needed)} for its rows and logs, but ${small.name} has ${sizeText(small.bytes)}.`,
+        { hint: `Give its volumes ${volumeText(needed)}, or choose a smaller size.` },
+      )
+    }
+    const [all, free] = [needed * (workload?.replicas ?? USUAL_REPLICAS), await freeBytes?.()]
+    if (free !== undefined && all > free) {
+      throw new PreflightError(
+        `With ${size} of data, the servers of ${setup} need about ${sizeText(all)}, but the lab's disk has ${sizeText(free)} free.`,
+        {
+          hint: 'Choose a smaller size, or set XDG_STATE_HOME to a folder on a larger disk.',
+        },
+      )
+    }
+  }
+}
+
+/** The lab's folder may not exist yet. */
+export async function freeOnLabDisk(
+  path: string = labFolder('', process.env, homedir()),
+): Promise<number> {
+  return statfs(path).then(
+    ({ bavail, bsize }) => bavail * bsize,
+    () => (path === dirname(path) ? Infinity : freeOnLabDisk(dirname(path))),
+  )
+}

@@ -1,0 +1,63 @@
+import { z } from 'zod'
+import { parseQuantity } from '../../cluster/kube/quantity.ts'
+import type { ManifestObject } from '../../cluster/manifests/manifest-object.ts'
+import { withOperatorsWork } from '../../discovery/recognition/operators-work.ts'
+
+const GIB = 2 ** 30
+
+const claimSchema = z.looseObject({
+  spec: z.looseObject({
+    resources: z.looseObject({ requests: z.looseObject({ storage: z.coerce.string() }) }),
+  }),
+})
+const statefulSetSchema = z.looseObject({
+  volumeClaimTemplates: z.array(claimSchema),
+})
+/** The object of an operator. */
+const clusterSchema = z.looseObject({ storage: z.looseObject({ size: z.string() }) })
+
+/** A sample's manifests, with volumes that have this many bytes more. */
+export function withLargerVolumes(
+  objects: readonly ManifestObject[],
+  bytes: number,
+): ManifestObject[] {
+  const larger = (size: string): string => volumeText((parseQuantity(size) ?? 0) + bytes)
+  return objects.map((one) => {
+    const given: unknown = Reflect.get(one.object, 'spec')
+    // Parsing copies all that is changed here.
+    const [set, cluster] = [
+      statefulSetSchema.safeParse(given).data,
+      clusterSchema.safeParse(given).data,
+    ]
+    for (const { spec } of set?.volumeClaimTemplates ?? [])
+      spec.resources.requests.storage = larger(spec.resources.requests.storage)
+    if (cluster) cluster.storage.size = larger(cluster.storage.size)
+    const spec = set ?? cluster
+    return spec ? Object.assign({}, one, { object: { ...one.object, spec } }) : one
+  })
+}
+
+/** One StatefulSet with volumes. */
+export interface ServerRoom {
+  readonly name: string
+  /** Of all volumes of one pod. */
+  readonly bytes: number
+}
+
+/** The StatefulSets with these names, also those that an operator will make. */
+export function roomOf(objects: readonly ManifestObject[], names: readonly string[]): ServerRoom[] {
+  return withOperatorsWork(objects).flatMap(({ object }) => {
+    const { name } = object.metadata
+    const set = statefulSetSchema.safeParse(Reflect.get(object, 'spec')).data
+    if (!set || set.volumeClaimTemplates.length === 0 || !names.includes(name)) return []
+    const sizes = set.volumeClaimTemplates.map(
+      ({ spec }) => parseQuantity(spec.resources.requests.storage) ?? 0,
+    )
+    return { name, bytes: sizes.reduce((sum, one) => sum + one, 0) }
+  })
+}
+
+/** Whole GiB, as a manifest has them. */
+export function volumeText(bytes: number): string {
+  return `${Math.ceil(bytes / GIB)}Gi`
+}
