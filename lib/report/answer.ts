@@ -11,6 +11,7 @@ import {
 import type { FaultNumbers } from '../base/model/fault-numbers.ts'
 import { setupOfId } from '../base/model/run-time.ts'
 import { listOf } from '../base/std/list-of.ts'
+import { catchUpSentences } from '../base/wording/catch-up-text.ts'
 import { SIZE_EVIDENCE } from '../base/model/scenario.ts'
 import { loadSentences } from './carried-load.ts'
 import { dataSentences } from './data-sentences.ts'
@@ -227,6 +228,14 @@ function sectionsOf(
         items: plain([...new Set(results.flatMap(loadInTrial).toReversed())].toReversed()),
       },
       { title: 'Data', items: plain(dataInTrials(results)) },
+      {
+        title: 'Catching up',
+        items: plain(
+          rows.flatMap((trial) =>
+            catchUpSentences(trial.catchUp).map((text) => `${trialName(trial)}: ${text}`),
+          ),
+        ),
+      },
       { title: 'Risks', items: risks.map((risk) => riskItem(risk)) },
     ]),
     background: filled([

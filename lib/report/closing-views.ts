@@ -7,6 +7,7 @@ import { staleItems } from './stale-reads.ts'
 import { faultSummary, type FaultSummaryRow } from './fault-summary.ts'
 import { recoverySentences } from './recovery-text.ts'
 import { withCustomNames } from '../base/model/custom-fault.ts'
+import { catchUpSentences } from '../base/wording/catch-up-text.ts'
 import { setupOfId } from '../base/model/run-time.ts'
 import { dataSentences } from './data-sentences.ts'
 import { loadSentences } from './carried-load.ts'
@@ -28,6 +29,14 @@ export function closingViews(summary: RunSummary): AnswerView[] {
       title: 'Data',
       items: itemsOf(summary.results, (result) =>
         isAnswered(result, summary) ? [] : dataSentences(result),
+      ),
+    },
+    {
+      title: 'Catching up',
+      items: itemsOf(summary.results, (result) =>
+        isAnswered(result, summary)
+          ? []
+          : (result.numbers ?? []).flatMap(({ catchUp }) => catchUpSentences(catchUp)),
       ),
     },
     { title: 'Stale reads', items: staleItems(summary.results) },

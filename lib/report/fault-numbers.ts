@@ -7,6 +7,8 @@ import {
   type RecoveryPoint,
   type ZoneService,
 } from '../base/model/fault-numbers.ts'
+import { type CatchUp, catchUpSchema, CAUGHT_UP } from '../base/model/catch-up.ts'
+import { catchUpSentences } from '../base/wording/catch-up-text.ts'
 import type { TimelineEvent } from '../base/model/timeline.ts'
 import { carriedLoad, loadSentences } from './carried-load.ts'
 import { faultPicture, zoneOf } from './fault-picture.ts'
@@ -87,6 +89,7 @@ export function faultNumbers(
         picture.lanes.find((lane) => lane.subject === subject && lane.zone)?.zone,
     )
     const load = carriedLoad(clients.zones, window, injected, clients.load)
+    const catchUp = catchUpIn(events, of, fromMs, nextMs)
     const map = zoneMap(events, of, story)
     const recovery = recoveryTime(events, of, story)
     return {
@@ -95,6 +98,7 @@ export function faultNumbers(
       phases: phasesOf([...moments, ...serviceMoments(zones, fromMs)], fromMs),
       zones,
       ...(load && { load }),
+      ...(catchUp && { catchUp }),
       ...(clients.application && {
         application: clients.application.map((zone) => zoneService(zone, window)),
       }),
@@ -107,6 +111,23 @@ export function faultNumbers(
       ...(recovery && { recovery }),
     }
   })
+}
+
+/** The slowest of the heals that began in this time. */
+function catchUpIn(
+  events: readonly TimelineEvent[],
+  { scenario }: StoryOf,
+  fromMs: number,
+  untilMs: number,
+): CatchUp | undefined {
+  return events
+    .filter((one) => one.kind === CAUGHT_UP && one.scenario === scenario)
+    .filter(
+      ({ data = {} }) =>
+        Number(data['healBeganAtMs']) >= fromMs && Number(data['healBeganAtMs']) < untilMs,
+    )
+    .flatMap(({ data }) => catchUpSchema.safeParse(data).data ?? [])
+    .toSorted((a, b) => b.ms - a.ms)[0]
 }
 
 function lostZonesIn({ faults }: FaultStory): string[] {
@@ -218,6 +239,7 @@ export function numbersLine(numbers: FaultNumbers): string {
     ...lengthSentences(injected),
     courseText(phases),
     ...recoverySentences(recovery),
+    ...catchUpSentences(numbers.catchUp),
   ].join(' ')
 }
 

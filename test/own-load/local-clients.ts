@@ -39,8 +39,8 @@ export class LocalClients implements AsyncDisposable {
     this.#load = load
   }
 
-  /** Starts the agents, tries the team's load, and lets them begin. */
-  async start(bundled: BundledDatabase): Promise<void> {
+  /** Starts the agents, and tries the team's load. No operation is sent yet. */
+  async prepare(bundled: BundledDatabase): Promise<readonly RemoteAgent[]> {
     const { zones } = this.#load
     this.#bundled = bundled
     this.#dir = await mkdtemp(join(tmpdir(), 'zonefall-agents-'))
@@ -62,6 +62,11 @@ export class LocalClients implements AsyncDisposable {
     )
     await fleet.load(load.orders, this.#access)
     await (bundled.load ? tryOwnLoad(fleet.agents, bundled) : fleet.agents[0]?.setUp())
+    return fleet.agents
+  }
+
+  async start(bundled: BundledDatabase): Promise<void> {
+    await this.prepare(bundled)
     await this.#fleet.passReceipts()
     await this.#fleet.start(undefined, (_zone, silentMs) => silentMs > 2500)
   }

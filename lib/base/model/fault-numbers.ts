@@ -1,5 +1,6 @@
 import { z } from 'zod'
 import { carriedLoadSchema } from './carried-load.ts'
+import { catchUpSchema } from './catch-up.ts'
 import { recoveryTimeSchema } from './recovery-time.ts'
 import { zoneMapSchema } from './zone-map.ts'
 import { type Outage, outageSchema } from './zone-trial.ts'
@@ -259,6 +260,8 @@ export const faultNumbersSchema = z.object({
   zones: z.array(zoneServiceSchema).readonly(),
   /** Absent without clients, and before 0.8.0. */
   load: carriedLoadSchema.exactOptional(),
+  /** That of its last heal. Absent before 0.8.0, and if it was not measured. */
+  catchUp: catchUpSchema.exactOptional(),
   /** Set if `underLoad` has held it. */
   wasHeld: z.literal(true).exactOptional(),
   /** Set if clients ran, but the scenario was cut short before it had their histories. */

@@ -15,7 +15,8 @@ export function parseSize(text: string): number | undefined {
 /** `512 MiB`, `2.3 GiB` */
 export function sizeText(bytes: number): string {
   const mib = Math.ceil(bytes / 2 ** 20)
-  return mib < 1024 ? `${mib} MiB` : `${(mib / 1024).toFixed(1)} GiB`
+  if (mib < 1024) return `${mib} MiB`
+  return mib < 2 ** 20 ? `${(mib / 1024).toFixed(1)} GiB` : `${(mib / 2 ** 20).toFixed(1)} TiB`
 }
 
 /** A driver's table for the rows that fill a database. */

@@ -80,6 +80,7 @@ export const runOptionsSchema = z.object({
         rtoMs: z.number().exactOptional(),
         rpoMs: z.number().exactOptional(),
         p99Ms: z.number().exactOptional(),
+        catchUpMs: z.number().exactOptional(),
       })
       .exactOptional(),
     { name: 'the goals', sameIn: EVERYWHERE },

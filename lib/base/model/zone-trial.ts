@@ -1,5 +1,6 @@
 import { z } from 'zod'
 import { carriedLoadSchema } from './carried-load.ts'
+import { catchUpSchema } from './catch-up.ts'
 import { causeSchema, riskSchema } from './risk.ts'
 
 /**
@@ -159,6 +160,8 @@ export const zoneTrialSchema = z.object({
   loss: lossSchema.exactOptional(),
   /** Absent before 0.8.0. */
   load: carriedLoadSchema.exactOptional(),
+  /** Absent before 0.8.0, and if it was not measured. */
+  catchUp: catchUpSchema.exactOptional(),
   /** Set if the database has the setting `application`. */
   application: applicationTrialSchema.exactOptional(),
   /** How many reads that looked for lost writes were answered by an old primary, with old data. */

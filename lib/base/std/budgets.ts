@@ -174,7 +174,18 @@ export const BUDGETS = {
 
 export type BudgetName = keyof typeof BUDGETS
 
+/** The waits for a server that recovers or copies its data. */
+const GROWING: readonly BudgetName[] = ['podReady', 'ringUp', 'repair', 'replicaCatchesUp']
+/** No server that makes any progress is slower. */
+const SLOWEST_BYTES_PER_MS = 2000
+let forDataMs = 0
+
+/** Prolongs the waits of this process for a database whose servers have so much data. */
+export function allowForData(bytes: number): void {
+  forDataMs = Math.floor(bytes / SLOWEST_BYTES_PER_MS / 60_000) * 60_000
+}
+
 /** Milliseconds of a budget. */
 export function budgetMs(name: BudgetName): number {
-  return BUDGETS[name]
+  return BUDGETS[name] + (GROWING.includes(name) ? forDataMs : 0)
 }

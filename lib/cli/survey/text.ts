@@ -73,8 +73,12 @@ export function surveyText(
   const isNote = ({ risk }: Found): boolean =>
     risk.severity === 'low' && failOn !== 'low' && !verbose
   return [
-    [...headline({ ...survey, databases }, others), ...unseenSchemasText(databases, most)],
+    [
+      ...headline({ ...survey, databases }, others),
+      ...remarksText(databases, 'unseenSchema', most),
+    ],
     table(databases, survey, most),
+    remarksText(databases, 'slowReturn', most),
     section(
       'Risks',
       risksText(
@@ -162,8 +166,12 @@ function headline(
   ]
 }
 
-function unseenSchemasText(databases: readonly Assessment[], most: Limits): string[] {
-  return [...Map.groupBy(databases, ({ unseenSchema }) => unseenSchema)].flatMap(([text, those]) =>
+function remarksText(
+  databases: readonly Assessment[],
+  field: 'unseenSchema' | 'slowReturn',
+  most: Limits,
+): string[] {
+  return [...Map.groupBy(databases, (one) => one[field])].flatMap(([text, those]) =>
     text === undefined ? [] : paragraph(`${listOf(those, most)}: ${text}`, ''),
   )
 }

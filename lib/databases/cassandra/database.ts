@@ -10,6 +10,7 @@ import type { DatabaseContext } from '../../runner/scenario/database-context.ts'
 import type { Database, MemberPod } from '../../runner/scenario/database.ts'
 import type { Deployment } from '../../runner/scenario/deployment/deployment.ts'
 import { budgetMs } from '../../base/std/budgets.ts'
+import { cassandraCatchUp } from './catch-up.ts'
 import { cassandraFacts, REPLICATION_FACTOR } from './facts.ts'
 import { hostIdsByPod } from './host-ids.ts'
 import { openSession } from './sessions.ts'
@@ -31,6 +32,7 @@ export const cassandra: Database = {
       parseLargestLoad(await nodetool(run.cluster, deployment.execTarget(asked.pod), ['status']))
     )
   },
+  catchUp: cassandraCatchUp,
   replicas: {
     madeEqualBy: 'hints, or the read repair of the clients’ own reads',
     hint: 'Were hints kept for as long as the replica was away (max_hint_window)?',

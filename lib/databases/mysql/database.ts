@@ -7,6 +7,7 @@ import { OPERATION_DEADLINE_MS } from '../sql/operation-client.ts'
 import { type PodConnection, SqlError } from '../sql/pod-connection.ts'
 import { fullestServer } from '../sql/data-size.ts'
 import { readSetOnServer } from '../sql/server-sets.ts'
+import { mysqlCatchUp } from './catch-up.ts'
 import { mysqlFacts } from './facts.ts'
 import { LoginRefusedError } from '../../traffic/driver/login/login-problem.ts'
 import { InconclusiveError } from '../../base/model/errors.ts'
@@ -35,6 +36,7 @@ export const mysql: Database = {
   operationTimeoutMs: OPERATION_DEADLINE_MS,
   dataBytes: (context, deployment) =>
     fullestServer(deployment, (pod) => connectionWith(context, deployment, pod), DATA_BYTES),
+  catchUp: mysqlCatchUp,
   replicas: {
     madeEqualBy: 'replication',
     hint: 'Does every replica follow the primary?',

@@ -9,6 +9,7 @@ import { readSetOnServer } from '../sql/server-sets.ts'
 import { serviceProblems } from './cloudnative-pg/cluster.ts'
 import { connectionWith } from './connections.ts'
 import { hasApplied, hasFollowers, serverFacts } from './driver/replication.ts'
+import { postgresqlCatchUp } from './catch-up.ts'
 import { postgresqlFacts } from './facts.ts'
 
 const DATA_BYTES =
@@ -25,6 +26,7 @@ export const postgresql: Database = {
   operationTimeoutMs: OPERATION_DEADLINE_MS,
   dataBytes: (context, deployment) =>
     fullestServer(deployment, (pod) => connectionWith(context, deployment, pod), [DATA_BYTES]),
+  catchUp: postgresqlCatchUp,
   replicas: {
     madeEqualBy: 'replication',
     hint: 'Does every standby follow the primary?',

@@ -8,6 +8,14 @@ export const DOES_NOT_REJOIN: Rule = {
   summary: 'The database did not become healthy again after the zone was back.',
 }
 
+export const PROBE_KILLS_RECOVERY: Rule = {
+  id: 'probe-kills-recovery',
+  severity: 'high',
+  isRunOnly: true,
+  summary:
+    'After the heal, a probe killed a returning server before it had recovered or copied its data.',
+}
+
 export const DISPLACED_WITHOUT_ZONE: Rule = {
   id: 'displaced-without-zone',
   severity: 'high',
@@ -32,6 +40,7 @@ export const VOLUME_FILLS_UP: Rule = {
 
 export const TRIAL_RULES: readonly Rule[] = [
   DOES_NOT_REJOIN,
+  PROBE_KILLS_RECOVERY,
   DISPLACED_WITHOUT_ZONE,
   NO_RESTART_WITHOUT_ZONE,
   VOLUME_FILLS_UP,

@@ -10,6 +10,7 @@ import { outlinedOf, podCounts } from './outlined.ts'
 import { readsZoneLabel } from '../topology/zone-label.ts'
 import { type UnknownWorkload, unknownWorkloadOf } from './unknown-workloads.ts'
 import { reasonIn } from './reason.ts'
+import { slowReturnOf } from './slow-return.ts'
 
 /** The worst comes first. None of them is "survives": only a run shows that. */
 export const RESULTS = ['at-risk', 'cant-tell', 'no-risk-found'] as const
@@ -34,6 +35,8 @@ export interface Assessment extends Outlook, UnknownWorkload {
   readonly doubt: string | null
   /** What the result assumes, because no schema was seen. */
   readonly unseenSchema?: string
+  /** A note on how long the probes let a server with a large volume start. */
+  readonly slowReturn?: string
   readonly risks: readonly SurveyedRisk[]
 }
 
@@ -59,6 +62,7 @@ export function assessSubjects(
     const accepted = acceptedRisks(shown, rules, warn)
     const unknown = unknownWorkloadOf(subject, annotationsOf(subject))
     const unseenSchema = subject.servers[1] && subject.system?.schema?.unseen(subject)
+    const slowReturn = slowReturnOf(subject)
     const found =
       outlined?.parts
         .concat(outlined.ofSettings)
@@ -90,6 +94,7 @@ export function assessSubjects(
       ...resultOf(subject, risks, doubt, unsure),
       doubt,
       ...(unseenSchema && { unseenSchema }),
+      ...(slowReturn && { slowReturn }),
       ...unknown,
       risks,
     }
@@ -157,6 +162,6 @@ function resultOf(
     .join(', and ')
   return {
     result: 'no-risk-found',
-    reason: `Without any one zone, ${left}. This assumes ${assumes ? `${assumes}. It also assumes ` : ''}that the zone fails cleanly, and that the API server stays up.`,
+    reason: `Without any one zone, ${left}. This assumes ${assumes ? `${assumes}. It also assumes ` : ''}that the zone fails cleanly, that the others can carry its load, and that the API server stays up.`,
   }
 }

@@ -1,3 +1,4 @@
+import type { CatchUp } from '../../base/model/catch-up.ts'
 import { z } from 'zod'
 import { currentId } from '../../base/model/aliases.ts'
 import { downtimeOf, type FaultNumbers, type ZoneService } from '../../base/model/fault-numbers.ts'
@@ -72,7 +73,7 @@ export function observe(
 const LOAD_STAYS = 2
 
 function isDowntime({ id, unit }: Figure): boolean {
-  return unit === 'ms' && !id.endsWith('/steady-state')
+  return unit === 'ms' && !/\/(?:steady-state|catch-up)$/.test(id)
 }
 
 /** Whether some outages of these results were measured before there were bad seconds. */
@@ -178,7 +179,9 @@ function trialFigures(trial: ZoneTrial, byStops: boolean): Figure[] {
   const scope = `${fault}${isLong ? '/long' : ''}${trial.primary === undefined ? '' : '/primary'}`
   const ofApplication = trial.application ? clientFigures(trial.application, byStops) : []
   return [
-    ...clientFigures(trial, byStops).map((figure) => within(scope, `${kind}: `, figure)),
+    ...[...clientFigures(trial, byStops), ...catchUpFigures(trial.catchUp)].map((figure) =>
+      within(scope, `${kind}: `, figure),
+    ),
     ...ofApplication.map((figure) =>
       within(`${scope}/application`, `${kind}, application: `, figure),
     ),
@@ -225,8 +228,16 @@ function faultFigures(numbers: FaultNumbers, byStops: boolean): Figure[] {
   return [
     ...worstOfEach(outages),
     ...(steady ? [backFigure(steady.atMs, recovery)] : []),
+    ...catchUpFigures(numbers.catchUp),
     ...lostWrites(rpo),
   ]
+}
+
+/** Until the pod was Ready, the time may be that of AWS or Kubernetes. */
+function catchUpFigures(catchUp: CatchUp | undefined): Figure[] {
+  if (!catchUp || catchUp.state === 'unknown') return []
+  const { state, ms, readyMs = 0 } = catchUp
+  return [{ ...time('catch-up', 'caught up after', ms, state === 'caught-up'), waitedMs: readyMs }]
 }
 
 function backFigure(atMs: number, recovery: RecoveryTime | undefined): Figure {

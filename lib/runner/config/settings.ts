@@ -286,6 +286,8 @@ export const settingsSchema = z.strictObject({
       rpo: z
         .union([z.literal(0), z.string().regex(/^\d+(\.\d+)?[smh]$/, NO_RPO)], NO_RPO)
         .exactOptional(),
+      /** The longest time from a heal until the returned servers have all earlier writes, such as `5m`. */
+      catchUp: duration.exactOptional(),
       /** The highest 99th percentile of the latency during a fault, apart from its failover, such as `50ms`. */
       p99: z
         .string(NO_P99)

@@ -153,6 +153,8 @@ export default defineConfig({
     // rpo: 0,
     // The 99th percentile of the latency during a fault, apart from its failover.
     // p99: '250ms',
+    // The time from a heal until the returned servers have all earlier writes.
+    // catchUp: '5m',
   },
 
   // Risks that no trial can clear, and that you accept. Otherwise such a risk makes the answer unknown.

@@ -122,8 +122,9 @@ async function digestOf(manifests: Readonly<Record<string, string>>): Promise<st
   return hash('sha256', texts.toSorted().join('\n'))
 }
 
-function goalsOf({ rto, rpo, p99 }: NonNullable<Settings['goals']>): Goals {
+function goalsOf({ rto, rpo, p99, catchUp }: NonNullable<Settings['goals']>): Goals {
   return {
+    ...(catchUp === undefined ? {} : { catchUpMs: durationMs(catchUp) }),
     ...(rto === undefined ? {} : { rtoMs: durationMs(rto) }),
     ...(rpo === undefined ? {} : { rpoMs: rpo === 0 ? 0 : durationMs(rpo) }),
     ...(p99 === undefined

@@ -172,6 +172,11 @@ export class ScenarioContext implements DatabaseContext, AsyncDisposable {
     return deployment
   }
 
+  /** A context with connections of its own, which takes the deployment as it is. */
+  aside(): ScenarioContext {
+    return new ScenarioContext(this.control, this.state)
+  }
+
   /** Registers something to close when a pod is about to go, or when the scenario ends. */
   whenPodGoes(uid: string, close: () => Promise<void>): void {
     this.#podEndings.set(uid, [...(this.#podEndings.get(uid) ?? []), close])

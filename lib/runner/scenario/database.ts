@@ -35,11 +35,39 @@ export interface Database extends DatabaseTraits {
   /** The database's own id for the node in a pod that came back; undefined if it can't be told. */
   readonly memberId: (pod: MemberPod, address: string) => Promise<string | undefined>
   readonly replicas: Replicas
+  readonly catchUp?: CatchUpProbe
   /** The size of the data on the server that has most, as it reports itself. */
   readonly dataBytes?: (
     context: DatabaseContext,
     deployment: Deployment,
   ) => Promise<number | undefined>
+}
+
+/** Whether a server has all writes that had been acknowledged at some moment. */
+export type HasWrites = (server: Placement) => Promise<boolean>
+
+/** Asks servers how far they have got. Its calls may throw while a server starts. */
+export interface CatchUpProbe {
+  /** Set if it costs so much that only a run with a rate, a size or the goal `catchUp` uses it. */
+  readonly isCostly?: true
+  /**
+   * Marks the writes that have been acknowledged so far.
+   *
+   * @param sources Ready servers, of which one may have them all
+   * @param logged the clients' acknowledged ids by set; absent if those are not in zonefall's tables
+   * @returns `none` if no source takes writes yet; undefined if it can't tell
+   */
+  mark(
+    context: DatabaseContext,
+    deployment: Deployment,
+    sources: readonly Placement[],
+    logged: LoggedIds | undefined,
+  ): Promise<HasWrites | 'none' | undefined>
+}
+
+export interface LoggedIds {
+  readonly dataName: string
+  readonly sets: ReadonlyMap<string, readonly string[]>
 }
 
 /** How copies of rows become equal, and how to read each copy. */

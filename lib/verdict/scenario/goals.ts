@@ -27,6 +27,8 @@ export interface Goals {
   readonly rpoMs?: number
   /** See `judgeLoad`. */
   readonly p99Ms?: number
+  /** See `judgeCatchUp`. */
+  readonly catchUpMs?: number
 }
 
 /**

@@ -1,5 +1,6 @@
 import type { Cause } from '../../base/model/risk.ts'
 import type { ZoneTest } from '../../base/model/zone-trial.ts'
+import { judgeCatchUp } from '../checkers/catch-up.ts'
 import { judgeFilledRows } from '../checkers/filled-rows.ts'
 import { fillingVolume, harmCauses, healedEarlyText, unwatchedVolumes } from '../harm.ts'
 import { evaluateApplication } from './evaluate-application.ts'
@@ -25,6 +26,7 @@ export function evaluateTrial(record: TrialRecord): TrialVerdict {
   const { zone, fault, towards, limitMs, hasNoLimit, secondFailure } = plan
   const { lostServices, notRejoined, harm, restarts = [], displaced = [] } = course
   const second = evaluateSecondFailure(record)
+  const back = evaluateReturn(record)
   const database = evaluateClients({
     plan,
     course,
@@ -33,14 +35,14 @@ export function evaluateTrial(record: TrialRecord): TrialVerdict {
     load: clients.load,
     background: clients.background,
     clockUncertaintyNs: clients.end?.clockUncertaintyNs ?? Infinity,
-    problems: second.wrong,
-    doubts: [...doubtsAbout(record), ...second.unknown],
+    problems: [...second.wrong, ...back.wrong],
+    doubts: [...doubtsAbout(record), ...second.unknown, ...back.unknown],
   })
   const application =
     record.application && evaluateApplication(record.application, record, database)
   const causes: Cause[] = [
     ...(harm ? harmCauses(harm, before.risks) : []),
-    ...second.causes,
+    ...(course.probeKill ? [course.probeKill] : second.causes),
     ...(database.service.wrong.length > 0 ? record.gathered : []),
     ...findCauses(plan, database, course, before.risks),
     ...(application?.causes ?? []),
@@ -64,6 +66,7 @@ export function evaluateTrial(record: TrialRecord): TrialVerdict {
     ...(restarts.length > 0 && { restarts }),
     ...(displaced.length > 0 && { displaced }),
     ...(filling && { filling }),
+    ...(course.catchUp && { catchUp: course.catchUp }),
     ...database.row,
     ...conclusionOf(application ? [checks, application] : [checks]),
     ...(application && { application: application.row }),
@@ -80,6 +83,21 @@ export function evaluateTrial(record: TrialRecord): TrialVerdict {
   const newRisks = newRisksIn(after?.risks ?? [], before)
   const risks = [...before.risks, ...(after?.leftBehind ?? [])]
   return { test: { ...before, trial, conditions, risks, newRisks }, database: checks, application }
+}
+
+/** How the lost servers came back. */
+function evaluateReturn({ plan, course: { catchUp, probeKill } }: TrialRecord): {
+  wrong: Problem[]
+  unknown: Doubt[]
+} {
+  const { wrong, unknown } = judgeCatchUp(catchUp, plan.catchUp)
+  const text = `A server did not start again after ${plan.zone} came back, because a probe killed it.`
+  return {
+    wrong: probeKill
+      ? [{ kind: 'not-rejoined', text }]
+      : wrong.map((one) => ({ kind: 'not-caught-up', text: one })),
+    unknown: unknown.map((one) => ({ kind: 'still-behind', text: one })),
+  }
 }
 
 function doubtsAbout({ course, clients, doubts, pinnedWriter }: TrialRecord): Doubt[] {

@@ -13,6 +13,7 @@ export interface Problem {
     | 'cannot-resume'
     | 'not-restarted'
     | 'not-rejoined'
+    | 'not-caught-up'
   readonly text: string
 }
 
@@ -31,6 +32,7 @@ export interface Doubt {
     | 'clock-unknown'
     | 'no-pinned-writer'
     | 'not-steady'
+    | 'still-behind'
     | 'no-failover-seen'
     | 'writer-unknown'
     | 'stale-reads'

@@ -16,6 +16,7 @@ const OF_LOAD: Readonly<Record<Doubt['kind'], boolean>> = {
   'clock-unknown': true,
   'no-pinned-writer': false,
   'not-steady': true,
+  'still-behind': true,
   'no-failover-seen': false,
   'writer-unknown': false,
   'stale-reads': false,

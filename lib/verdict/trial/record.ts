@@ -1,5 +1,7 @@
 import type { ServiceWindow } from '../checkers/interruption.ts'
 import type { ApplicationRequests } from '../../base/model/application.ts'
+import type { CatchUp } from '../../base/model/catch-up.ts'
+import type { CatchUpLimit } from '../checkers/catch-up.ts'
 import type { FilledRows } from '../../base/model/fill.ts'
 import type { OperationRecord } from '../../base/model/operation.ts'
 import type { BackgroundWrites, LoadFacts } from '../../base/model/rate.ts'
@@ -84,6 +86,7 @@ export interface TrialPlan extends Pick<
   readonly rpoMs: number
   /** The goal `p99`. */
   readonly p99Ms?: number
+  readonly catchUp?: CatchUpLimit
   /** The zone stays dark for at least this long, unless the database has failed already. */
   readonly holdMs: number
   /** The zone must be back this long after the injection. A trial that has not decided by then is unknown. */
@@ -112,6 +115,9 @@ export interface TrialCourse {
   readonly returned?: ReturnedZone
   readonly stoppedNs?: number
   readonly notRejoined?: string
+  /** Set if a probe has killed a server that did not rejoin. */
+  readonly probeKill?: Cause
+  readonly catchUp?: CatchUp
   /** The servers that took writes for separate clusters after the heal, by their own answers. */
   readonly rivalPrimaries?: readonly string[] | undefined
   /** What ended the trial during or after the heal. A failure before it still counts. */

@@ -12,6 +12,10 @@ import type { LoadNotes } from './checked-clients.ts'
 import { HOLD_OPTIONS, type LoadParams } from './clients-options.ts'
 import type { Clients } from './clients.ts'
 import { chooseHoldTime, hold, type HoldTime, steadyUnderFaults, timeAfterReturn } from './hold.ts'
+import { loggedIdsOf } from './logged-ids.ts'
+import { catchUpLimitOf } from '../faults/return-watch.ts'
+import type { CatchUp } from '../../../base/model/catch-up.ts'
+import { judgeCatchUp } from '../../../verdict/checkers/catch-up.ts'
 import { sparedZones } from './spared-zones.ts'
 import { checkUnasked, tellHold } from './unasked-checks.ts'
 
@@ -58,6 +62,8 @@ class Load {
   readonly #time: HoldTime
   readonly #notes: LoadNotes
   readonly #afterHeal: LoadBody | undefined
+  #faults: readonly FaultRecord[] = []
+  readonly #catchUps: (CatchUp | undefined)[] = []
 
   constructor(
     clients: Clients,
@@ -74,11 +80,16 @@ class Load {
 
   async run(body: LoadBody): Promise<void> {
     const [clients, notes] = [this.#clients, this.#notes]
-    const { control } = clients.context
+    const { control, faultState } = clients.context
     await clients.start()
+    const outer = faultState.loggedIds
+    using restore = new DisposableStack()
+    restore.defer(() => (faultState.loggedIds = outer))
+    if (clients.subject === 'clients') faultState.loggedIds = () => loggedIdsOf(clients)
     await untilCarried(clients)
     await clients.untilSteady({ timeoutSeconds: notes.waitMs / 1000 })
-    const faults = leftOpen(await this.#faultsOf(body))
+    this.#faults = await this.#faultsOf(body)
+    const faults = leftOpen(this.#faults)
     await this.#holdAndHeal(faults)
     const wrong = await this.#recover(faults)
     await clients.stop()
@@ -86,6 +97,11 @@ class Load {
     // Only a failure is evidence, so that a scenario without a matcher doesn't pass.
     if (wrong.length > 0)
       conclude(control, 'database is healthy', AvailabilityError, { wrong, summary: '' })
+    for (const catchUp of this.#catchUps) {
+      const found = judgeCatchUp(catchUp, catchUpLimitOf(clients.context.run.options))
+      if (found.wrong.length + found.unknown.length > 0)
+        conclude(control, 'servers catch up', AvailabilityError, { ...found, summary: '' })
+    }
   }
 
   /** Runs the body. A heal that it calls waits for steady service, but not for the hold. */
@@ -149,6 +165,8 @@ class Load {
       await this.#hold(timeAfterReturn(clients, this.#time))
       wrong = await this.#healthProblems()
     }
+    for (const { returning } of wrong.length === 0 ? this.#faults : [])
+      this.#catchUps.push(await returning?.caughtUp())
     const zones = sparedZones(clients, 'now')
     // The body may have ended the load.
     if (clients.isRunning && zones.length > 0)
@@ -175,7 +193,11 @@ class Load {
     // The database can't be healthy under a fault that began before this load.
     if (context.faultState.caused.some(({ awaitsHeal }) => awaitsHeal)) return []
     const text = 'wait until the database is healthy again'
-    return (await context.run.timeline.span('step', { text }, () => awaitHealthy(context))).wrong
+    const { wrong } = await context.run.timeline.span('step', { text }, () => awaitHealthy(context))
+    const kills = this.#faults.flatMap(({ returning }) => returning?.probeKill ?? [])
+    return wrong.length === 0
+      ? []
+      : [...wrong, ...kills.map(({ reason, fix }) => `${reason} ${fix}`)]
   }
 }
 

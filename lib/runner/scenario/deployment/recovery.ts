@@ -29,18 +29,24 @@ function testedNames({ run, state }: ScenarioContext): string[] {
  * Waits until the database is whole after a heal. If an existing one isn't, the run stops.
  *
  * @param nodesBack waits for what the fault took away
+ * @param inVain ends the wait early, unless the database is a running one
  * @returns why it isn't whole
  */
 export async function awaitRecovery(
   context: ScenarioContext,
   deployment: Deployment<Database>,
   nodesBack: () => Promise<unknown> = () => Promise.resolve(),
+  inVain?: Promise<void>,
 ): Promise<string | undefined> {
   const { run, state } = context
   const name = existingOf(run, state.file)?.name
   const story = (text: string): void => run.timeline.emit({ kind: STORY, text })
   if (name !== undefined) story(`Waiting until the servers of ${name} are back.`)
-  const problem = await lastingProblem(context, deployment, nodesBack)
+  const waiting = lastingProblem(context, deployment, nodesBack)
+  // It goes on by itself if it is given up.
+  waiting.catch(() => undefined)
+  const givenUp = name === undefined ? inVain?.then(() => 'A server did not start.') : undefined
+  const problem = await Promise.race([waiting, givenUp ?? waiting])
   if (problem !== undefined) {
     if (name !== undefined) stop(context, `${name} did not recover. Look after it now: ${problem}`)
     deployment.memory.isGivenUp = true

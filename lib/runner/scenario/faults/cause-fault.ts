@@ -25,6 +25,7 @@ import type { EventSink } from '../../../cluster/kube/changes.ts'
 import { FaultRecord, howEndedEarly, proveBefore } from './fault-record.ts'
 import { noteSize } from '../fill/note-size.ts'
 import { LastingWatch } from './lasting-watch.ts'
+import { ReturnWatch } from './return-watch.ts'
 import type { Timeline } from '../../run/timeline.ts'
 import { watchingNewNodes } from './watching-new-nodes.ts'
 
@@ -179,7 +180,9 @@ class FaultSteps<Params, Plan extends FaultPlan, Effect extends FaultEffect> {
     if (record.state === 'active') await context.faultState.load?.beforeHeal()
     const ended = await this.#early.release()
     if (!ended && record.state !== 'healed')
-      return record.heal('scenario', () => checkAndHeal(context, active, watch, options))
+      return record.heal('scenario', () =>
+        checkAndHeal(context, record, { active, watch }, options),
+      )
     // A trial goes on after harm, to count what was lost until then.
     if (ended && !ended.harm) throw await this.#harm.errorOf(ended)
     if (options?.waits !== false) await active.recovered()
@@ -242,8 +245,8 @@ export function printedAsFault<Plan extends FaultPlan, Effect extends FaultEffec
 /** Makes the last checks that need the fault, and heals it. */
 async function checkAndHeal(
   context: ScenarioContext,
-  active: ActiveFault,
-  watch: LastingWatch,
+  record: FaultRecord,
+  { active, watch }: { readonly active: ActiveFault; readonly watch: LastingWatch },
   options: Parameters<ActiveFault['heal']>[0],
 ): Promise<void> {
   const { seams, waiting, faultState } = context
@@ -253,7 +256,9 @@ async function checkAndHeal(
   await using others = new AsyncDisposableStack()
   for (const { seen } of faultState.caused)
     if (seen) others.defer(await seen.watch.beforeHeal(active.plan))
-  await seams.heal(() => active.heal(options))
+  ReturnWatch.begin(context, record)
+  const healing = seams.heal(() => active.heal(options))
+  await (record.returning?.unlessKilled(healing) ?? healing)
 }
 
 /**

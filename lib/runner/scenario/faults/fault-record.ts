@@ -4,6 +4,8 @@ import {
   type FaultName,
   lastsUntilHealed,
 } from '../../../base/model/built-in-faults.ts'
+import type { CatchUp } from '../../../base/model/catch-up.ts'
+import type { Cause } from '../../../base/model/risk.ts'
 import { isPodReady } from '../../../cluster/kube/pod-state.ts'
 import type { ActiveFault } from '../../../faults/active-fault.ts'
 import { type AnyFault, type FaultPlan, titleOf } from '../../../faults/fault.ts'
@@ -22,6 +24,14 @@ interface Seen {
   /** What the scenario gets. */
   readonly handle: ActiveFault
   readonly watch: LastingWatch
+}
+
+/** See `ReturnWatch`. */
+export interface Returning {
+  readonly probeKill: Cause | undefined
+  readonly killedInVain: Promise<void>
+  unlessKilled<Result>(waiting: Promise<Result>): Promise<Result>
+  caughtUp(): Promise<CatchUp | undefined>
 }
 
 interface Injection {
@@ -54,6 +64,8 @@ export class FaultRecord {
   hasLostItsPod = false
   /** Set by `underLoad`. */
   holding: Holding | undefined
+  /** Set when its heal begins, if clients run then. */
+  returning: Returning | undefined
   readonly #timeline: Timeline
 
   constructor({ id, fault, plan, limit, timeline }: Injection) {

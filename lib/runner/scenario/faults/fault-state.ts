@@ -1,5 +1,6 @@
 import type { Cause } from '../../../base/model/risk.ts'
 import type { VolumeSeries } from '../../../verdict/harm.ts'
+import type { LoggedIds } from '../database.ts'
 import type { FaultRecord } from './fault-record.ts'
 
 /** What a scenario remembers around its faults. A database declares the fields that only it uses. */
@@ -7,6 +8,8 @@ export interface FaultState {
   readonly caused: FaultRecord[]
   /** Set while the body of `underLoad` runs. A fault's own timers must allow for its hold. */
   load?: { readonly holdMs: number; beforeHeal(): Promise<unknown> } | undefined
+  /** Set while a trial or `underLoad` runs. It gives the ids that were acknowledged so far. */
+  loggedIds?: (() => LoggedIds | undefined) | undefined
   /** Set by a trial, which follows `--hold` by its own rules. */
   hasTrial?: true
   /** The watch of the latest fault that could harm a running database. */

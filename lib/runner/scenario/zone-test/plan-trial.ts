@@ -20,6 +20,7 @@ import { lostNodeToleranceMs } from '../../../cluster/scheduling/taints.ts'
 import type { ScenarioContext } from '../context.ts'
 import { liveZone } from '../faults/fault-zones.ts'
 import { type ZoneLike, zoneNameOf } from '../zones.ts'
+import { catchUpLimitOf } from '../faults/return-watch.ts'
 import { outageFactsOf } from '../faults/outage-guard.ts'
 import type { DatabaseReview } from './tested-database.ts'
 import { givenMs } from '../../../base/model/call-options.ts'
@@ -50,7 +51,7 @@ interface Setting {
   readonly review: Pick<DatabaseReview, 'primary' | 'hasManyWriters'> & {
     readonly members: readonly Pick<Placement, 'pod' | 'zone'>[]
   }
-  readonly runOptions: Pick<RunOptions, 'goals' | 'holdMs' | 'rates'>
+  readonly runOptions: Pick<RunOptions, 'goals' | 'holdMs' | 'rates' | 'sizes'>
   /** The time in the dark that this trial needs, whatever `--hold` says. */
   readonly longMs?: number
   /** What the probes need. A sick zone has no long trial that would wait for them. */
@@ -61,7 +62,13 @@ interface Setting {
 export function planTrial(
   zone: string,
   options: SurviveOptions,
-  { zones, review, runOptions: { goals, holdMs = 0, rates }, longMs = 0, usualHoldMs = 0 }: Setting,
+  {
+    zones,
+    review,
+    runOptions: { goals, holdMs = 0, rates, sizes },
+    longMs = 0,
+    usualHoldMs = 0,
+  }: Setting,
 ): TrialPlan {
   const others = zones.filter((name) => name !== zone)
   const [next] = others
@@ -71,6 +78,7 @@ export function planTrial(
   const isSick = isSickZone({ fault })
   const withPod = others.find((other) => review.members.some((one) => one.zone === other))
   const { towards = withPod ?? next } = options
+  const catchUp = catchUpLimitOf({ goals, rates, sizes })
   return {
     zone,
     others,
@@ -80,6 +88,7 @@ export function planTrial(
     ...(options.secondFailure && { secondFailure: options.secondFailure }),
     limitMs: goals?.rtoMs ?? limitMs ?? DEFAULT_RTO_MS,
     rpoMs: goals?.rpoMs ?? 0,
+    ...(catchUp && { catchUp }),
     ...(goals?.p99Ms !== undefined && { p99Ms: goals.p99Ms }),
     holdMs: Math.max(
       holdMs,

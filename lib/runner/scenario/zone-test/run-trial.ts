@@ -31,6 +31,8 @@ export interface TrialWorld {
     readonly beganNs: number
     /** Brings the zone back. Returns why the database isn't whole again, if it waited in vain. */
     heal(hasFailed: boolean): Promise<string | undefined>
+    /** Waits until the servers that have rejoined have caught up, or says what has kept them away. */
+    afterReturn?(hasRejoined: boolean): Promise<Pick<TrialCourse, 'catchUp' | 'probeKill'>>
   }>
   /** Causes the plan's second failure, while the zone is dark. */
   failAgain?(): Promise<SecondFailure>
@@ -116,6 +118,8 @@ export async function runTrial(
     if (rivalPrimaries) course = { ...course, rivalPrimaries }
     const hasFailed = hasFailedInDark || rivalPrimaries !== undefined
     const returned = hasFailed ? {} : { returned: { zone: plan.zone, healedNs: world.nowNs() } }
+    if (!hasFailed)
+      course = { ...course, ...(await fault.afterReturn?.(notRejoined === undefined)) }
     const since = { fromNs: course.dark.untilNs, ...returned, isApplicationDown }
     const { untilNs } = await (hasFailed
       ? untilCalm(world, plan.others, AFTER_FAILURE_MS, since, isAnswered)

@@ -17,6 +17,7 @@ import { findEscaped } from '../faults/clear-existing.ts'
 import { liveZone } from '../faults/fault-zones.ts'
 import { openApplicationSite, type ApplicationSite } from './application-site.ts'
 import { cutOffAccess } from './cut-off-client.ts'
+import { loggedIdsOf } from '../clients/logged-ids.ts'
 import { KeptWrites } from '../clients/earlier-writes.ts'
 import { tellMissedReceipts } from '../clients/missed-receipts.ts'
 import { missedInTrial } from '../../../verdict/trial/evaluate-data.ts'
@@ -73,6 +74,7 @@ export const liveSite = {
     await clients.start()
     await application?.clients.startWith(clients)
     await untilCarried(clients)
+    context.faultState.loggedIds = () => loggedIdsOf(clients)
     const lost = isSickZone(plan) ? [] : (await liveZone(context, plan.zone)).nodes
     const nodes = lost.map(({ name }) => name)
     const services = await servedServices(cluster, context.databaseNamespace)
@@ -122,8 +124,8 @@ async function takeZoneAway(
   const { application } = (await context.deployment()).access
   const subject = application ? "The database's clients are" : 'Clients are'
   const active = await cause()
-  const { beganAtMs = 0 } =
-    context.faultState.caused.find(({ seen }) => seen?.handle === active) ?? {}
+  const record = context.faultState.caused.find(({ seen }) => seen?.handle === active)
+  const { beganAtMs = 0 } = record ?? {}
   // Unless the database is seen whole again, the next scenario needs another deployment.
   context.state.isStale = true
   return {
@@ -144,7 +146,15 @@ async function takeZoneAway(
         plan.secondFailure === 'empty-disks'
           ? awaitNodesUsable(context.run.cluster, nodes)
           : active.recovered()
-      return timeline.span('step', { text }, () => awaitRecovery(context, deployment, back))
+      const killed = record?.returning?.killedInVain
+      return timeline.span('step', { text }, () => awaitRecovery(context, deployment, back, killed))
+    },
+    afterReturn: async (hasRejoined) => {
+      const { returning } = record ?? {}
+      const [catchUp, probeKill] = hasRejoined
+        ? [await returning?.caughtUp()]
+        : [undefined, returning?.probeKill]
+      return { ...(catchUp && { catchUp }), ...(probeKill && { probeKill }) }
     },
   }
 }

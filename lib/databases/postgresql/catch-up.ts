@@ -1,0 +1,18 @@
+import type { CatchUpProbe } from '../../runner/scenario/database.ts'
+import { connectionWith } from './connections.ts'
+import { hasApplied, serverFacts } from './driver/replication.ts'
+
+/** A standby has the writes once it has replayed the primary's log up to the mark. */
+export const postgresqlCatchUp: CatchUpProbe = {
+  async mark(context, deployment, sources) {
+    for (const source of sources) {
+      const { isStandby, position } = await serverFacts(
+        await connectionWith(context, deployment, source.pod),
+      )
+      if (isStandby) continue
+      return async ({ pod }) =>
+        pod === source.pod || hasApplied(await connectionWith(context, deployment, pod), position)
+    }
+    return 'none'
+  },
+}

@@ -1,0 +1,50 @@
+import { expect, test } from 'vitest'
+import { ORDERS } from '../../../test/benches/existing-database.ts'
+import { parseSize } from '../../base/model/fill.ts'
+import { roomOf } from '../preflight/fill-room.ts'
+import { prepareSetup } from '../preflight/prepare-setup.ts'
+import { shippedManifests } from '../project/manifests.ts'
+import { checkSizes } from './check-sizes.ts'
+
+const GIB = 2 ** 30
+const own = (setup: string) => ({ [setup]: shippedManifests(setup) })
+
+test.for([
+  ['2Gi', 2 * GIB],
+  ['1.5Ti', 1536 * GIB],
+  ['1Mi', 2 ** 20],
+  ['0Gi', undefined],
+  ['2G', undefined],
+  ['2', undefined],
+  ['', undefined],
+] as const)('the size %j has %s bytes', ([text, bytes]) => {
+  expect(parseSize(text)).toBe(bytes)
+})
+
+test.for<[Parameters<typeof checkSizes>[0], number, string]>([
+  [{ sizes: { etcd: GIB }, manifests: {} }, 99, "zonefall can't fill etcd"],
+  [
+    { sizes: { existing: GIB }, manifests: {}, existing: { existing: ORDERS } },
+    99,
+    'never fills a running database',
+  ],
+  [{ sizes: { cassandra: GIB }, manifests: own('cassandra') }, 99, 'but cassandra has 1.0 GiB'],
+  [{ sizes: { postgresql: GIB }, manifests: own('postgresql') }, 99, 'has 1.0 GiB'],
+  [{ sizes: { mysql: 2 * GIB }, manifests: own('mysql') }, 10, "the lab's disk has 10.0 GiB free"],
+])('%j is refused with %i GiB free', async ([options, free, text]) => {
+  await expect(checkSizes(options, async () => free * GIB)).rejects.toThrow(text)
+})
+
+test.for([
+  ['cassandra', 'cassandra', 7],
+  ['postgresql', 'postgresql', 6],
+] as const)('the volumes of the sample %s grow with the size', async ([setup, name, gib]) => {
+  const sources = { sizes: { [setup]: 2 * GIB }, manifests: {} }
+  await checkSizes(sources, undefined)
+  const place = { target: { kind: 'eks', namespace: 'default' }, runId: 'r' } as const
+  const { adapted } = await prepareSetup(setup, sources, place)
+  expect(roomOf(adapted, [name])).toEqual([{ name, bytes: gib * GIB }])
+  expect(
+    roomOf((await prepareSetup(setup, { manifests: {} }, place)).adapted, [name])[0]?.bytes,
+  ).toBe(GIB)
+})

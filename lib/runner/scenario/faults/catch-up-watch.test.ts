@@ -1,0 +1,74 @@
+import { expect, test } from 'vitest'
+import type { CatchUp } from '../../../base/model/catch-up.ts'
+import { judgeCatchUp } from '../../../verdict/checkers/catch-up.ts'
+import { CatchUpWatch } from './catch-up-watch.ts'
+
+/**
+ * The pod `back` is Ready 10 s after the heal.
+ *
+ * @param applied for a second since the heal, the second up to which it has the writes
+ */
+async function watch(applied: (second: number) => number, canTell = true): Promise<CatchUp> {
+  let second = 0
+  const watching = new CatchUpWatch(
+    {
+      nowMs: () => second * 1000,
+      async mark([first]) {
+        const mark = second
+        expect(first?.pod).toBe('primary')
+        return canTell ? async () => applied(second) >= mark : undefined
+      },
+    },
+    ['back'],
+  )
+  for (; second < 300; second += 1) {
+    const placements = ['back', 'primary'].map((pod) => ({
+      pod,
+      uid: pod,
+      volumes: [],
+      ready: pod === 'primary' || second >= 10,
+    }))
+    const result = await watching.look(placements)
+    if (result) return result
+  }
+  return watching.soFar
+}
+
+test.for<[string, (second: number) => number, Partial<CatchUp>]>([
+  ['that is up to date when it is Ready', (second) => second, { state: 'caught-up', ms: 10_000 }],
+  ['that is delayed by 45 s', (second) => second - 45, { state: 'caught-up', ms: 45_000 }],
+  [
+    'that applies twice as fast as the load',
+    (second) => Math.min(second, 2 * second - 80),
+    { state: 'caught-up', ms: 40_000 },
+  ],
+  [
+    'that applies half as fast',
+    (second) => second / 2 - 20,
+    { state: 'falling-behind', ms: 40_000 },
+  ],
+  ['that applies nothing', () => -60, { state: 'behind', ms: 300_000 }],
+])('a server %s', async ([, applied, expected]) => {
+  expect(await watch(applied)).toEqual({ pod: 'back', readyMs: 10_000, ...expected })
+})
+
+test('a driver that cannot tell says so', async () => {
+  expect(await watch(() => 0, false)).toMatchObject({ state: 'unknown' })
+})
+
+test.for<[CatchUp['state'], object | undefined, number, number]>([
+  ['caught-up', {}, 0, 0],
+  ['caught-up', { goalMs: 40_000 }, 0, 0],
+  ['caught-up', { goalMs: 39_000 }, 1, 0],
+  ['falling-behind', {}, 1, 0],
+  ['falling-behind', undefined, 0, 0],
+  ['behind', {}, 0, 1],
+  ['behind', { goalMs: 39_000 }, 1, 0],
+  ['unknown', {}, 0, 0],
+  ['unknown', { goalMs: 60_000 }, 0, 1],
+])('%s after 40 s with the limit %j', ([state, limit, wrong, unknown]) => {
+  expect(judgeCatchUp({ state, pod: 'a', ms: 40_000 }, limit)).toMatchObject({
+    wrong: { length: wrong },
+    unknown: { length: unknown },
+  })
+})

@@ -1,0 +1,154 @@
+import { setTimeout as delay } from 'node:timers/promises'
+import { type CatchUp, CAUGHT_UP } from '../../../base/model/catch-up.ts'
+import { catchUpSentences } from '../../../base/wording/catch-up-text.ts'
+import { AvailabilityError } from '../../../base/model/errors.ts'
+import type { Cause } from '../../../base/model/risk.ts'
+import type { RunOptions } from '../../../base/model/run-options.ts'
+import { budgetMs } from '../../../base/std/budgets.ts'
+import { inTime, until, WaitTimeoutError } from '../../../base/std/poll.ts'
+import type { Placement } from '../../../cluster/probes/placement.ts'
+import type { CatchUpLimit } from '../../../verdict/checkers/catch-up.ts'
+import type { ScenarioContext } from '../context.ts'
+import type { Database } from '../database.ts'
+import type { Deployment } from '../deployment/deployment.ts'
+import { CatchUpWatch } from './catch-up-watch.ts'
+import type { FaultRecord, Returning } from './fault-record.ts'
+import { ProbeKills } from './probe-kills.ts'
+
+const EVERY_MS = 1000
+/** A server may keep a part of its progress, so a later start can still succeed. */
+const KILLS_IN_VAIN = 3
+/** The wait for a figure that decides nothing. */
+const UNASKED_WAIT_MS = 60_000
+
+/** See `judgeCatchUp`. */
+export function catchUpLimitOf({
+  goals,
+  rates,
+  sizes,
+}: { readonly [Name in 'goals' | 'rates' | 'sizes']?: RunOptions[Name] | undefined }):
+  | CatchUpLimit
+  | undefined {
+  return (goals?.catchUpMs ?? rates ?? sizes) === undefined
+    ? undefined
+    : { goalMs: goals?.catchUpMs }
+}
+
+/** Watches the servers that a fault has hit, from the beginning of its heal under load. */
+export class ReturnWatch implements Returning {
+  readonly #context: ScenarioContext
+  readonly #kills: ProbeKills
+  readonly #killed = Promise.withResolvers<void>()
+  readonly #stop = new AbortController()
+  readonly #beganMs: number
+  #catchUp: CatchUpWatch | undefined
+  #result: CatchUp | undefined
+
+  /** Begins a watch, unless no clients run. It never delays the heal. */
+  static begin(context: ScenarioContext, fault: FaultRecord): void {
+    const { state, faultState } = context
+    if (!state.deployment || !faultState.loggedIds) return
+    const watch = new ReturnWatch(context)
+    fault.returning = watch
+    watch.#run(state.deployment, fault).catch(() => undefined)
+    context.atEnd(async () => watch.#stop.abort())
+  }
+
+  private constructor(context: ScenarioContext) {
+    this.#context = context
+    this.#kills = new ProbeKills(context.run.cluster)
+    this.#beganMs = context.run.timeline.nowMs()
+  }
+
+  /** Set once a probe has killed one of the servers. */
+  get probeKill(): Cause | undefined {
+    return this.#kills.cause
+  }
+
+  /** Resolves once a probe has done so too often to wait any longer. */
+  get killedInVain(): Promise<void> {
+    return this.#killed.promise
+  }
+
+  /**
+   * The result of a wait for the servers.
+   *
+   * @throws AvailabilityError if a probe keeps them from returning
+   */
+  async unlessKilled<Result>(waiting: Promise<Result>): Promise<Result> {
+    // The wait goes on by itself if the probe comes first.
+    waiting.catch(() => undefined)
+    const killed = this.killedInVain.then(() => this.#failByProbe())
+    killed.catch(() => undefined)
+    return Promise.race([waiting, killed]).catch((error: unknown) => {
+      if (error instanceof WaitTimeoutError && this.probeKill) this.#failByProbe()
+      throw error
+    })
+  }
+
+  /** Waits until the healthy servers have caught up, and tells the reports. Undefined if the fault has hit none. */
+  async caughtUp(): Promise<CatchUp | undefined> {
+    const { run } = this.#context
+    const watch = this.#catchUp
+    if (!watch || this.#stop.signal.aborted) return undefined
+    const limit = catchUpLimitOf(run.options)
+    const waitMs = limit ? Math.max(budgetMs('ringUp'), limit.goalMs ?? 0) : UNASKED_WAIT_MS
+    const wait = {
+      what: 'the servers to catch up',
+      budget: 'replicaCatchesUp',
+      budgetMs: waitMs,
+      intervalMs: 100,
+    } as const
+    await inTime(until(wait, () => this.#result !== undefined || catchUpSentences(watch.soFar)))
+    this.#stop.abort()
+    const data = this.#result ?? watch.soFar
+    run.timeline.emit({
+      kind: CAUGHT_UP,
+      text: catchUpSentences(data).join(' '),
+      data: { ...data, healBeganAtMs: this.#beganMs },
+    })
+    return data
+  }
+
+  #failByProbe(): never {
+    const { reason = '', fix = '' } = this.probeKill ?? {}
+    throw new AvailabilityError(reason, { hint: fix })
+  }
+
+  async #run(deployment: Deployment<Database>, { plan }: FaultRecord): Promise<void> {
+    const { signal } = this.#stop
+    const { run, faultState } = this.#context
+    // The scenario's own connections must not wait for these questions.
+    await using own = this.#context.aside()
+    const isHit = ({ pod, node, zone, ready }: Placement): boolean =>
+      !ready ||
+      [`pod/${pod}`, `node/${node}`, `zone/${zone}`].some((one) => plan.touches.includes(one))
+    const hit = (await deployment.placements()).filter(isHit).map(({ pod }) => pod)
+    const probe = deployment.database.catchUp
+    const isAsked = catchUpLimitOf(run.options) !== undefined
+    if (hit.length > 0 && (isAsked || (probe && !probe.isCostly))) {
+      this.#catchUp = new CatchUpWatch(
+        {
+          mark: async (sources) => probe?.mark(own, deployment, sources, faultState.loggedIds?.()),
+          isCostly: probe?.isCostly,
+          nowMs: () => run.timeline.nowMs() - this.#beganMs,
+        },
+        hit,
+      )
+    }
+    const repeat = async (look: () => Promise<unknown>): Promise<void> => {
+      // A server that starts fails many questions.
+      for (; !signal.aborted; await delay(EVERY_MS)) await look().catch(() => undefined)
+    }
+    await Promise.all([
+      repeat(async () => {
+        const pods = await deployment.pods()
+        await this.#kills.look(pods.filter(({ metadata }) => hit.includes(metadata?.name ?? '')))
+        if (this.#kills.count >= KILLS_IN_VAIN) this.#killed.resolve()
+      }),
+      repeat(async () => {
+        if (this.#catchUp) this.#result ??= await this.#catchUp.look(await deployment.placements())
+      }),
+    ])
+  }
+}
