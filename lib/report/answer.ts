@@ -10,8 +10,9 @@ import {
 } from '../base/model/zone-trial.ts'
 import type { FaultNumbers } from '../base/model/fault-numbers.ts'
 import { setupOfId } from '../base/model/run-time.ts'
+import { byOutageLength } from '../base/model/catch-up.ts'
 import { listOf } from '../base/std/list-of.ts'
-import { catchUpSentences } from '../base/wording/catch-up-text.ts'
+import { catchUpSentences, outageSentences } from '../base/wording/catch-up-text.ts'
 import { SIZE_EVIDENCE } from '../base/model/scenario.ts'
 import { loadSentences } from './carried-load.ts'
 import { dataSentences } from './data-sentences.ts'
@@ -230,11 +231,16 @@ function sectionsOf(
       { title: 'Data', items: plain(dataInTrials(results)) },
       {
         title: 'Catching up',
-        items: plain(
-          rows.flatMap((trial) =>
+        items: plain([
+          ...rows.flatMap((trial) =>
             catchUpSentences(trial.catchUp).map((text) => `${trialName(trial)}: ${text}`),
           ),
-        ),
+          ...outageSentences(
+            rows
+              .flatMap(({ catchUp }) => catchUp?.longestOutage ?? [])
+              .toSorted(byOutageLength)[0],
+          ),
+        ]),
       },
       { title: 'Risks', items: risks.map((risk) => riskItem(risk)) },
     ]),

@@ -7,7 +7,7 @@ import { staleItems } from './stale-reads.ts'
 import { faultSummary, type FaultSummaryRow } from './fault-summary.ts'
 import { recoverySentences } from './recovery-text.ts'
 import { withCustomNames } from '../base/model/custom-fault.ts'
-import { catchUpSentences } from '../base/wording/catch-up-text.ts'
+import { returnSentences } from '../base/wording/catch-up-text.ts'
 import { setupOfId } from '../base/model/run-time.ts'
 import { dataSentences } from './data-sentences.ts'
 import { loadSentences } from './carried-load.ts'
@@ -36,7 +36,7 @@ export function closingViews(summary: RunSummary): AnswerView[] {
       items: itemsOf(summary.results, (result) =>
         isAnswered(result, summary)
           ? []
-          : (result.numbers ?? []).flatMap(({ catchUp }) => catchUpSentences(catchUp)),
+          : (result.numbers ?? []).flatMap(({ catchUp }) => returnSentences(catchUp)),
       ),
     },
     { title: 'Stale reads', items: staleItems(summary.results) },

@@ -1,4 +1,4 @@
-import { catchUpSentences } from '../base/wording/catch-up-text.ts'
+import { returnSentences } from '../base/wording/catch-up-text.ts'
 import type { FaultNumbers, ZoneService } from '../base/model/fault-numbers.ts'
 import { listOf } from '../base/std/list-of.ts'
 import { cutLine } from '../base/std/text.ts'
@@ -50,7 +50,7 @@ export function faultTable(
       ...lengthSentences(injected),
       courseText(phases),
       ...recoverySentences(recovery),
-      ...catchUpSentences(all[at]?.catchUp),
+      ...returnSentences(all[at]?.catchUp),
     ],
   }
 }

@@ -28,9 +28,8 @@ test.for([
       fill,
     )
     // A write may be repeated after it has succeeded.
-    expect(
-      await agents[0]!.fill({ step: 'write', seed: 'first', blocks: [2], isRepeated: true }),
-    ).toEqual({})
+    const again = { step: 'write', seed: 'first', blocks: [2], isRepeated: true } as const
+    expect(await agents[0]!.fill(again)).toEqual({})
     expect(await checkFill(agents, fill, SEARCH)).toEqual({
       count: 20_480,
       checked: 20_480,

@@ -3,6 +3,24 @@ import { z } from 'zod'
 /** The kind of the timeline's event whose data is a `CatchUp`. */
 export const CAUGHT_UP = 'database.caught-up'
 
+/** An estimate of how long a server may be away, and still get what it has missed from the others. */
+const longestOutageSchema = z.object({
+  /** With its value: `gcache.size = 128M`. */
+  setting: z.string(),
+  /** What it needs after a longer outage. */
+  needs: z.enum(['full-copy', 'repair']),
+  /** Absent if only the room on the volumes limits it. */
+  ms: z.number().exactOptional(),
+  /** The measured growth of the log, if the estimate rests on it. */
+  bytesPerSecond: z.number().exactOptional(),
+})
+export type LongestOutage = z.infer<typeof longestOutageSchema>
+
+/** Sorts the shortest first. */
+export function byOutageLength(a: LongestOutage, b: LongestOutage): number {
+  return (a.ms ?? Number.MAX_VALUE) - (b.ms ?? Number.MAX_VALUE)
+}
+
 /** When the servers that a fault had hit had every write that was acknowledged before its heal. */
 export const catchUpSchema = z.object({
   /**
@@ -16,5 +34,6 @@ export const catchUpSchema = z.object({
   ms: z.number(),
   /** When its pod was Ready, from the same moment. */
   readyMs: z.number().exactOptional(),
+  longestOutage: longestOutageSchema.exactOptional(),
 })
 export type CatchUp = z.infer<typeof catchUpSchema>

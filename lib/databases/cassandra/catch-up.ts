@@ -1,4 +1,5 @@
 import type { CatchUpProbe } from '../../runner/scenario/database.ts'
+import { hintWindow } from './driver/hint-window.ts'
 import { readSetOnReplica } from './driver/replica-read.ts'
 import { REPLICATION_FACTOR } from './facts.ts'
 import { openSession } from './sessions.ts'
@@ -29,4 +30,5 @@ export const cassandraCatchUp: CatchUpProbe = {
       return true
     }
   },
+  kept: async (...node) => hintWindow(await openSession(...node)),
 }

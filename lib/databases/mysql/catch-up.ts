@@ -2,6 +2,7 @@ import type { CatchUpProbe } from '../../runner/scenario/database.ts'
 import type { PodConnection } from '../sql/pod-connection.ts'
 import { connectionWith } from './connections.ts'
 import { galeraStatus } from './driver/galera.ts'
+import { keptLog } from './driver/kept-log.ts'
 import {
   hasApplied,
   logPosition,
@@ -28,6 +29,7 @@ export const mysqlCatchUp: CatchUpProbe = {
     }
     return 'none'
   },
+  kept: async (...server) => keptLog(await connectionWith(...server)),
 }
 
 async function markOf(writer: PodConnection): Promise<Test | undefined> {

@@ -1,5 +1,6 @@
 import type { CatchUpProbe } from '../../runner/scenario/database.ts'
 import { connectionWith } from './connections.ts'
+import { keptLog } from './driver/kept-log.ts'
 import { hasApplied, serverFacts } from './driver/replication.ts'
 
 /** A standby has the writes once it has replayed the primary's log up to the mark. */
@@ -15,4 +16,5 @@ export const postgresqlCatchUp: CatchUpProbe = {
     }
     return 'none'
   },
+  kept: async (...server) => keptLog(await connectionWith(...server)),
 }

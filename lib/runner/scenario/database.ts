@@ -1,3 +1,4 @@
+import type { LongestOutage } from '../../base/model/catch-up.ts'
 import type { Placement } from '../../cluster/probes/placement.ts'
 import type { DatabaseContext } from './database-context.ts'
 import type { Deployment } from './deployment/deployment.ts'
@@ -63,6 +64,18 @@ export interface CatchUpProbe {
     sources: readonly Placement[],
     logged: LoggedIds | undefined,
   ): Promise<HasWrites | 'none' | undefined>
+  /** Undefined if this server can't tell. */
+  kept(
+    context: DatabaseContext,
+    deployment: Deployment,
+    pod: string,
+  ): Promise<KeptForLost | undefined>
+}
+
+/** What a server keeps for one that is away. Without `ms` and `log`, it keeps everything. */
+export interface KeptForLost extends Pick<LongestOutage, 'setting' | 'needs' | 'ms'> {
+  /** Set if a size is the limit. `writtenBytes` only grows while the server runs. */
+  readonly log?: { readonly keptBytes: number; readonly writtenBytes: number }
 }
 
 export interface LoggedIds {

@@ -1,6 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import { type CatchUp, CAUGHT_UP } from '../../../base/model/catch-up.ts'
-import { catchUpSentences } from '../../../base/wording/catch-up-text.ts'
+import { catchUpSentences, returnSentences } from '../../../base/wording/catch-up-text.ts'
 import { AvailabilityError } from '../../../base/model/errors.ts'
 import type { Cause } from '../../../base/model/risk.ts'
 import type { RunOptions } from '../../../base/model/run-options.ts'
@@ -13,6 +13,7 @@ import type { Database } from '../database.ts'
 import type { Deployment } from '../deployment/deployment.ts'
 import { CatchUpWatch } from './catch-up-watch.ts'
 import type { FaultRecord, Returning } from './fault-record.ts'
+import { OutageEstimate } from './outage-estimate.ts'
 import { ProbeKills } from './probe-kills.ts'
 
 const EVERY_MS = 1000
@@ -41,6 +42,7 @@ export class ReturnWatch implements Returning {
   readonly #killed = Promise.withResolvers<void>()
   readonly #stop = new AbortController()
   readonly #beganMs: number
+  readonly #outage = new OutageEstimate()
   #catchUp: CatchUpWatch | undefined
   #result: CatchUp | undefined
 
@@ -99,12 +101,15 @@ export class ReturnWatch implements Returning {
       budgetMs: waitMs,
       intervalMs: 100,
     } as const
-    await inTime(until(wait, () => this.#result !== undefined || catchUpSentences(watch.soFar)))
+    const isOver = (): boolean =>
+      this.#result !== undefined && !this.#outage.isMeasuring(run.timeline.nowMs())
+    await inTime(until(wait, () => isOver() || catchUpSentences(watch.soFar)))
     this.#stop.abort()
-    const data = this.#result ?? watch.soFar
+    const longestOutage = this.#outage.result
+    const data = { ...(this.#result ?? watch.soFar), ...(longestOutage && { longestOutage }) }
     run.timeline.emit({
       kind: CAUGHT_UP,
-      text: catchUpSentences(data).join(' '),
+      text: returnSentences(data).join(' '),
       data: { ...data, healBeganAtMs: this.#beganMs },
     })
     return data
@@ -123,7 +128,8 @@ export class ReturnWatch implements Returning {
     const isHit = ({ pod, node, zone, ready }: Placement): boolean =>
       !ready ||
       [`pod/${pod}`, `node/${node}`, `zone/${zone}`].some((one) => plan.touches.includes(one))
-    const hit = (await deployment.placements()).filter(isHit).map(({ pod }) => pod)
+    const placements = await deployment.placements()
+    const hit = placements.filter(isHit).map(({ pod }) => pod)
     const probe = deployment.database.catchUp
     const isAsked = catchUpLimitOf(run.options) !== undefined
     if (hit.length > 0 && (isAsked || (probe && !probe.isCostly))) {
@@ -140,7 +146,14 @@ export class ReturnWatch implements Returning {
       // A server that starts fails many questions.
       for (; !signal.aborted; await delay(EVERY_MS)) await look().catch(() => undefined)
     }
+    const survivors = isAsked && hit.length > 0 ? placements.filter((one) => !isHit(one)) : []
     await Promise.all([
+      ...survivors.map(({ pod }) =>
+        repeat(async () => {
+          const kept = await probe?.kept(own, deployment, pod)
+          if (kept) this.#outage.add(pod, kept, run.timeline.nowMs())
+        }),
+      ),
       repeat(async () => {
         const pods = await deployment.pods()
         await this.#kills.look(pods.filter(({ metadata }) => hit.includes(metadata?.name ?? '')))

@@ -6,7 +6,7 @@ scenario(
   'delayed',
   { title: 'a delayed replica catches up', faults: ['zone-partition'] },
   async ({ mysql, faults, expect }) => {
-    const pod = await mysql.pod(2)
+    const pod = await mysql.pod(1)
     const statements = [
       'STOP REPLICA',
       `CHANGE REPLICATION SOURCE TO SOURCE_DELAY = ${DELAY_SECONDS}`,

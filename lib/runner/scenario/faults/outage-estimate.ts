@@ -1,0 +1,41 @@
+import { byOutageLength, type LongestOutage } from '../../../base/model/catch-up.ts'
+import type { KeptForLost } from '../database.ts'
+
+/** A log grows in steps. */
+const SHORTEST_MEASUREMENT_MS = 5000
+
+/** Estimates the longest outage from what the surviving servers keep, and from how fast their logs grow. */
+export class OutageEstimate {
+  readonly #first = new Map<string, { readonly bytes: number; readonly atMs: number }>()
+  readonly #byPod = new Map<string, LongestOutage>()
+
+  /** The shortest, because any of the servers may be asked for the missed writes. */
+  get result(): LongestOutage | undefined {
+    return [...this.#byPod.values()].toSorted(byOutageLength)[0]
+  }
+
+  /** Whether a log must be watched for longer. */
+  isMeasuring(nowMs: number): boolean {
+    const times = [...this.#first.values()].map(({ atMs }) => nowMs - atMs)
+    return !this.result && times.some((ms) => ms < 2 * SHORTEST_MEASUREMENT_MS)
+  }
+
+  add(pod: string, { log, ...kept }: KeptForLost, atMs: number): void {
+    if (!log) {
+      this.#byPod.set(pod, kept)
+      return
+    }
+    const first = this.#first.get(pod)
+    if (!first || log.writtenBytes < first.bytes) {
+      this.#first.set(pod, { bytes: log.writtenBytes, atMs })
+      return
+    }
+    const [grown, tookMs] = [log.writtenBytes - first.bytes, atMs - first.atMs]
+    if (grown === 0 || tookMs < SHORTEST_MEASUREMENT_MS) return
+    this.#byPod.set(pod, {
+      ...kept,
+      ms: Math.round((log.keptBytes * tookMs) / grown),
+      bytesPerSecond: Math.round((1000 * grown) / tookMs),
+    })
+  }
+}
