@@ -21,10 +21,12 @@ export function startTimeText({ probe, seconds }: StartTime, container: string):
   return `The ${probe} probe of container ${container} allows about ${formatDuration(seconds * 1000)} for a start`
 }
 
-export function startTimeFix({ probe }: StartTime): string {
+/** @param neededSeconds the least that the example must allow */
+export function startTimeFix({ probe }: StartTime, neededSeconds = 0): string {
+  const hours = Math.max(2, Math.ceil(neededSeconds / 3600))
   const change =
     probe === 'startup'
       ? 'Let that probe allow for the longest recovery or copy'
       : 'Add a startupProbe with the check of the liveness probe, and let it allow for the longest recovery or copy'
-  return `${change}. For example, periodSeconds: 10 with failureThreshold: 720 allows two hours.`
+  return `${change}. For example, periodSeconds: 10 with failureThreshold: ${360 * hours} allows ${hours} hours.`
 }

@@ -21,5 +21,5 @@ export function slowReturnOf({ parts: [part], namespace, around }: Subject): str
   )
   const bytes = Math.max(0, ...sizes)
   if (!time || bytes < LARGE_BYTES || time.seconds * BYTES_PER_SECOND >= bytes) return undefined
-  return `${startTimeText(time, container.name)}. A server that must recover or copy much of its ${sizeText(bytes)} may take longer, and would be killed again and again. ${startTimeFix(time)}`
+  return `${startTimeText(time, container.name)}. A server that must recover or copy much of its ${sizeText(bytes)} may take longer, and would be killed again and again. ${startTimeFix(time, bytes / BYTES_PER_SECOND)}`
 }

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest'
-import { parseEndpoints, parseStatus } from './nodetool.ts'
+import { parseEndpoints, parseLargestLoad, parseStatus } from './nodetool.ts'
 import { foreignRacks, hostIdAt, knowJust, notSeenDown, ringProblems } from './ring.ts'
 
 const STATUS_311 = `Datacenter: DC1-K8Demo
@@ -134,4 +134,12 @@ test('parseStatus writes IPv6 addresses as Kubernetes does', () => {
   const id = '6f2c1d00-0000-4000-8000-000000000001'
   const line = `UN  fd00:10:244:1:0:0:0:5  103.81 KiB  16  100.0%  ${id}  rack1`
   expect(parseStatus(line)).toMatchObject([{ address: 'fd00:10:244:1::5', hostId: id }])
+})
+
+test('parseLargestLoad compares the loads across their units', () => {
+  const lines = ['UN  10.0.0.1  900.5 MiB  16', 'DN  10.0.0.2  1,5 GiB  16', 'UN  10.0.0.3  ?  16']
+  expect([parseLargestLoad(lines.join('\n')), parseLargestLoad('')]).toEqual([
+    1.5 * 2 ** 30,
+    undefined,
+  ])
 })
