@@ -5,7 +5,7 @@ import { projectRoot } from '../runner/config/root.ts'
 import { nearest } from '../base/std/nearest.ts'
 import { UNNAMED, LONGEST_HOLD_MS } from '../base/model/choices.ts'
 import { parseSize, SIZE_EXPECTED } from '../base/model/fill.ts'
-import { rateSchema } from '../base/model/rate.ts'
+import { isRate, RATE_EXPECTED } from '../base/model/rate-limits.ts'
 import { durationMs } from '../base/std/duration.ts'
 
 /** The default folder for runs' folders. */
@@ -68,9 +68,8 @@ export function holdTime(value: string): number {
 
 /** Parses `--rate`. */
 export function rate(value: string): number {
-  const { data, error } = rateSchema.safeParse(/^\d+$/.test(value) ? Number(value) : value)
-  if (error) throw new InvalidArgumentError(`It ${error.issues[0]?.message}.`)
-  return data
+  if (/^\d+$/.test(value) && isRate(Number(value))) return Number(value)
+  throw new InvalidArgumentError(`It ${RATE_EXPECTED}.`)
 }
 
 /** Parses `--size` into bytes. */

@@ -1,4 +1,5 @@
 import { NO_RECORD, type OperationRecord } from '../../lib/base/model/operation.ts'
+import { NO_LOAD_FACTS } from '../../lib/base/model/rate.ts'
 import { ClientsExpectations } from '../../lib/runner/scenario/clients/clients-expectations.ts'
 import type { LoadParams } from '../../lib/runner/scenario/clients/clients-options.ts'
 import { untilSteady } from '../../lib/runner/scenario/clients/clients-waits.ts'
@@ -37,6 +38,7 @@ class PlayedClients {
   readonly startedAtMs
   readonly clockUncertaintyNs = 0
   readonly readsMayLag = true
+  readonly loadFacts = NO_LOAD_FACTS
   readonly checks: ClientsExpectations
   readonly earlierWrites
   records: OperationRecord[] = []

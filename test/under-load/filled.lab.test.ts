@@ -14,7 +14,7 @@ test(
     ])
     expect(delayed?.outcome).toBe('pass')
     const { state, ms = 0 } = delayed?.numbers?.[0]?.catchUp ?? {}
-    expect([state, Math.round(ms / 15_000) * 15]).toEqual(['caught-up', 45])
+    expect([state, Math.round(ms / 15_000) * 15]).toEqual(['caught-up', 30])
     expect(deleted).toMatchObject({
       errorClass: 'DataLossError',
       reason: 'Of the 102,400 filled rows, 1 was lost or changed.',

@@ -46,7 +46,7 @@ export const NOT_IN_CI: Readonly<Record<string, number>> = {
   'test/runs/stopped.lab.test.ts': 130,
   'test/own-load/fill.lab.test.ts': 40,
   'test/under-load/busy.lab.test.ts': 230,
-  'test/under-load/filled.lab.test.ts': 300,
+  'test/under-load/filled.lab.test.ts': 230,
   'test/under-load/rate.lab.test.ts': 240,
   'tools/package.lab.test.ts': 220,
 }

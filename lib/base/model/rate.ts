@@ -1,20 +1,11 @@
 import { z } from 'zod'
 import { operationRecordSchema } from './operation.ts'
+import { isRate, RATE_EXPECTED } from './rate-limits.ts'
 
 /** The operations a second of each zone's client, unless something else is asked for. */
 export const DEFAULT_RATE_PER_ZONE = 20
-/** What one client was measured to send: tools/bench/README.md. */
-export const MOST_RATE_PER_CLIENT = 4500
-/** The limits for three zones, of which two must be able to send everything. */
-export const RATE_LIMITS = { least: 15, most: 2 * MOST_RATE_PER_CLIENT } as const
-
-const RATE_EXPECTED = `must be a whole number of operations a second, from ${RATE_LIMITS.least} to ${RATE_LIMITS.most}`
-
 /** The operations a second of all zones together. */
-export const rateSchema = z
-  .int(RATE_EXPECTED)
-  .min(RATE_LIMITS.least, RATE_EXPECTED)
-  .max(RATE_LIMITS.most, `${RATE_EXPECTED}, which is the most that our clients can send`)
+export const rateSchema = z.number(RATE_EXPECTED).refine(isRate, RATE_EXPECTED)
 
 /**
  * Operations of one zone that were due in the same second, and ended alike. They have the due time of the

@@ -102,6 +102,6 @@ describe('a webhook that must approve a failover', () => {
 test('"no risk found" names what it assumes of the outage', () => {
   const [etcd] = assess(manifest('db', 'etcd', 3, { env: { ETCD_INITIAL_CLUSTER: 'x' } }))
   expect(etcd?.reason).toMatch(
-    /assumes that the zone fails cleanly, and that the API server stays up/,
+    /assumes that the zone fails cleanly, that the others can carry its load, and that the API server stays up/,
   )
 })

@@ -112,6 +112,8 @@ export default defineConfig({
     // A setup with a name of your own. Its scenarios are in scenarios/orders/. Without \`database\`,
     // zonefall recognizes it in the manifests.
     // orders: { manifests: './deploy/orders', database: 'postgresql' },
+    // Your real load: the operations a second of all zones together, and the data that fills the database.
+    // stock: { manifests: './deploy/stock', rate: 3000, size: '2Gi' },
     // A Helm chart, and the files with its values.
     // payments: { manifests: './charts/payments', values: ['./production.yaml'] },
     // Options of the driver, as your applications have them.

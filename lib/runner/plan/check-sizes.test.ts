@@ -28,8 +28,16 @@ test.for<[Parameters<typeof checkSizes>[0], number, string]>([
     99,
     'never fills a running database',
   ],
-  [{ sizes: { cassandra: GIB }, manifests: own('cassandra') }, 99, 'but cassandra has 1.0 GiB'],
-  [{ sizes: { postgresql: GIB }, manifests: own('postgresql') }, 99, 'has 1.0 GiB'],
+  [
+    { sizes: { cassandra: GIB }, manifests: own('cassandra') },
+    99,
+    'The 1.0 GiB of each server of cassandra are too little',
+  ],
+  [
+    { sizes: { postgresql: GIB }, manifests: own('postgresql') },
+    99,
+    'The 1.0 GiB of each server of pg are too little',
+  ],
   [{ sizes: { mysql: 2 * GIB }, manifests: own('mysql') }, 10, "the lab's disk has 10.0 GiB free"],
 ])('%j is refused with %i GiB free', async ([options, free, text]) => {
   await expect(checkSizes(options, async () => free * GIB)).rejects.toThrow(text)
@@ -37,7 +45,7 @@ test.for<[Parameters<typeof checkSizes>[0], number, string]>([
 
 test.for([
   ['cassandra', 'cassandra', 7],
-  ['postgresql', 'postgresql', 6],
+  ['postgresql', 'pg', 6],
 ] as const)('the volumes of the sample %s grow with the size', async ([setup, name, gib]) => {
   const sources = { sizes: { [setup]: 2 * GIB }, manifests: {} }
   await checkSizes(sources, undefined)

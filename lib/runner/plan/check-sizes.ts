@@ -59,7 +59,7 @@ export async function checkSizes(
       setup in manifests && roomOf(inventory.objects, sets).find((one) => one.bytes < needed)
     if (small) {
       throw new PreflightError(
-        `With ${size} of data, each server of ${setup} needs about ${sizeText(needed)} for its rows and logs, but ${small.name} has ${sizeText(small.bytes)}.`,
+        `The ${sizeText(small.bytes)} of each server of ${small.name} are too little for ${size} of rows with their logs.`,
         { hint: `Give its volumes ${volumeText(needed)}, or choose a smaller size.` },
       )
     }

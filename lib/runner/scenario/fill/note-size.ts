@@ -9,10 +9,11 @@ import { setupOf } from '../deployment/read-setup.ts'
 export async function noteSize(context: ScenarioContext): Promise<void> {
   const { run, state, control } = context
   const { deployment } = state
-  const mayHaveData =
-    deployment?.memory.fill ?? state.mayBeAltered ?? run.options.manifests[setupOf(state.file)]
   allowForData(0)
-  if (!deployment?.owned || mayHaveData === undefined) return
+  if (!deployment?.owned) return
+  const mayHaveData =
+    deployment.memory.fill ?? state.mayBeAltered ?? run.options.manifests[setupOf(state.file)]
+  if (mayHaveData === undefined) return
   // The size decides nothing, and an account need not be allowed to ask for it.
   const bytes = await within({ what: 'the size of the data', budget: 'sqlQuery' }, async () =>
     deployment.database.dataBytes?.(context, deployment),

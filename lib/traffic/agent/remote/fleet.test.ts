@@ -27,7 +27,7 @@ function install(errors: Error[]): Promise<AgentFleet> {
   return AgentFleet.install(
     Object.create({
       cluster: { core: { listNode: async () => ({ items: [{ metadata: { name: 'n' } }] }) } },
-      log: { change: async () => undefined },
+      log: { change: async () => ({ id: 'c' }) },
       events: { emit: () => undefined },
       zones: [{ name: 'a', nodes: [{ name: 'n' }] }],
       runNowNs: () => 0,

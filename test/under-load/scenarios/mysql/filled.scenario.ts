@@ -1,6 +1,6 @@
 import { scenario } from '../../../../fixtures/index.ts'
 
-const DELAY_SECONDS = 45
+const DELAY_SECONDS = 30
 
 scenario(
   'delayed',
