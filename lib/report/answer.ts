@@ -236,9 +236,7 @@ function sectionsOf(
             catchUpSentences(trial.catchUp).map((text) => `${trialName(trial)}: ${text}`),
           ),
           ...outageSentences(
-            rows
-              .flatMap(({ catchUp }) => catchUp?.longestOutage ?? [])
-              .toSorted(byOutageLength)[0],
+            rows.flatMap(({ catchUp }) => catchUp?.longestOutage ?? []).toSorted(byOutageLength)[0],
           ),
         ]),
       },

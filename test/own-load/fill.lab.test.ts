@@ -29,6 +29,7 @@ test.for([
     )
     // A write may be repeated after it has succeeded.
     const again = { step: 'write', seed: 'first', blocks: [2], isRepeated: true } as const
+    // oxlint-disable-next-line unicorn/no-array-fill-with-reference-type -- An agent is no array.
     expect(await agents[0]!.fill(again)).toEqual({})
     expect(await checkFill(agents, fill, SEARCH)).toEqual({
       count: 20_480,

@@ -18,14 +18,18 @@ export function outageSentences(longest: LongestOutage | undefined): string[] {
   if (!longest) return []
   const { setting, needs, ms, bytesPerSecond } = longest
   if (ms === undefined)
-    return [`With ${setting}, the others keep what a lost server misses until their volumes are full.`]
+    return [
+      `With ${setting}, the others keep what a lost server misses until their volumes are full.`,
+    ]
   const help = needs === 'repair' ? 'a repair' : 'a full copy'
   const outage = ms === 0 ? 'any outage' : `an outage of more than ${formatDuration(ms)}`
   const growth =
     bytesPerSecond === undefined
       ? ''
       : `, and a log that grew by ${Math.ceil(bytesPerSecond / 1024).toLocaleString('en-US')} KiB a second`
-  return [`After ${outage}, a server may need ${help}. That is an estimate from ${setting}${growth}.`]
+  return [
+    `After ${outage}, a server may need ${help}. That is an estimate from ${setting}${growth}.`,
+  ]
 }
 
 export function returnSentences(catchUp: CatchUp | undefined): string[] {

@@ -2,7 +2,9 @@ import { expect, test } from 'vitest'
 import type { ScenarioInfo } from '../../base/model/scenario.ts'
 import { notesOnRates, planRates } from './rates.ts'
 
-const running: ScenarioInfo[] = [{ id: 'shop/outage/a', file: '', title: '', options: { tags: [], typicalSeconds: 600 } }]
+const running: ScenarioInfo[] = [
+  { id: 'shop/outage/a', file: '', title: '', options: { tags: [], typicalSeconds: 600 } },
+]
 
 test.for([
   [[4, 10], 'That fits its volumes of 4 GiB.'],

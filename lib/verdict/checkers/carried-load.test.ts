@@ -99,6 +99,8 @@ test.for<[Latency, object, string]>([
 })
 
 test('servers that are too slow for a part of a stated rate are overloaded, although the rest is prompt', () => {
-  expect(loadOf((_, slot) => (slot % 4 === 0 ? undefined : 30)).load?.overload).toMatchObject({ medianMs: 30 })
+  expect(loadOf((_, slot) => (slot % 4 === 0 ? undefined : 30)).load?.overload).toMatchObject({
+    medianMs: 30,
+  })
   expect(loadOf((_, slot) => (slot % 4 === 0 ? undefined : 13)).load?.overload).toBeUndefined()
 })

@@ -127,7 +127,8 @@ function overloadOf(
   const failed = due.filter((one) => !isServed(one) && one.dueNs >= untilNs - TELLING_NS)
   const timedOut = failed.filter(({ dueNs, doneNs }) => doneNs - dueNs > SLOW_NS)
   const sheds = statedRate !== undefined && 2 * countOf(timedOut) > countOf(failed)
-  const { promptPerSecond = 0, medianMs = 0 } = overloadUntil(due, untilNs, sheds ? SHEDDING.medianMs : undefined) ?? {}
+  const { promptPerSecond = 0, medianMs = 0 } =
+    overloadUntil(due, untilNs, sheds ? SHEDDING.medianMs : undefined) ?? {}
   if (medianMs <= (sheds ? SHEDDING.slower : SLOWER) * usualMs) return undefined
   return { promptPerSecond, medianMs: tenths(medianMs), medianBeforeMs: tenths(usualMs) }
 }

@@ -15,7 +15,10 @@ export interface LoadFinding {
 }
 
 /** The limits on the load during a fault, for trials and scenarios: that a stated rate is carried, and the goal `p99`. */
-export function judgeLoad(load: CarriedLoad | undefined, goalMs: number | undefined): LoadFinding[] {
+export function judgeLoad(
+  load: CarriedLoad | undefined,
+  goalMs: number | undefined,
+): LoadFinding[] {
   if (!load) return []
   const { bottleneck, statedRate, p99Ms, hasNoP99, lateShare = 0 } = load
   const judged = (
@@ -27,20 +30,34 @@ export function judgeLoad(load: CarriedLoad | undefined, goalMs: number | undefi
     if (holds(load) || !bottleneck || !holds(bottleneck))
       return { measure: { ...measure, holds: holds(load) }, text: told }
     const why = `only while ${bottleneckText(bottleneck.of)}`
-    return { measure: { ...measure, value: `${value}, but ${why.slice(0, -1)}` }, text: `${told} That was ${why}` }
+    return {
+      measure: { ...measure, value: `${value}, but ${why.slice(0, -1)}` },
+      text: `${told} That was ${why}`,
+    }
   }
   const findings: LoadFinding[] = []
   if (statedRate !== undefined) {
     const value = percent(lateShare)
     const text = `The rate was not carried. Apart from any downtime, ${value} of the operations failed or took over a second before the heal`
     const what = 'failed and slow operations before the heal'
-    findings.push(judged({ what, value, limit: percent(MOST_LATE), text }, (one) => (one.lateShare ?? 0) <= MOST_LATE))
+    findings.push(
+      judged(
+        { what, value, limit: percent(MOST_LATE), text },
+        (one) => (one.lateShare ?? 0) <= MOST_LATE,
+      ),
+    )
   }
   if (goalMs !== undefined && (hasNoP99 ?? p99Ms) !== undefined) {
-    const value = p99Ms === undefined ? 'above any limit, because over 1 % failed' : formatDuration(p99Ms)
+    const value =
+      p99Ms === undefined ? 'above any limit, because over 1 % failed' : formatDuration(p99Ms)
     const text = `During the fault, the 99th percentile of the latency was ${value}`
     const what = '99th percentile of the latency'
-    findings.push(judged({ what, value, limit: formatDuration(goalMs), text }, (one) => !one.hasNoP99 && (one.p99Ms ?? 0) <= goalMs))
+    findings.push(
+      judged(
+        { what, value, limit: formatDuration(goalMs), text },
+        (one) => !one.hasNoP99 && (one.p99Ms ?? 0) <= goalMs,
+      ),
+    )
   }
   return findings
 }

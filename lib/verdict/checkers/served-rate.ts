@@ -22,7 +22,11 @@ export interface Overload {
 }
 
 /** The rates of the last 15 s before this time, if they look like more work than the servers can do. */
-export function overloadUntil(history: readonly Timed[], untilNs: number, leastMedianMs: number = OVERLOADED_MEDIAN_MS): Overload | undefined {
+export function overloadUntil(
+  history: readonly Timed[],
+  untilNs: number,
+  leastMedianMs: number = OVERLOADED_MEDIAN_MS,
+): Overload | undefined {
   const due = history.filter(
     (one) => one.dueNs >= untilNs - LAST_NS && one.dueNs < untilNs && !isUnrecorded(one),
   )

@@ -205,7 +205,8 @@ function blameOnOurSide(
   const relieved = history.service(others, window, returned, (due) => withoutBusyTime(due, load))
   const [{ outage }, { outage: left }] = [period[kind], relieved[kind]]
   // A trial ends a fault as soon as its limit is broken, so any busy second would bring it below that.
-  if (breaksLimit(left, limitMs) || (!outage.recovered && left.badMs > outage.badMs / 2)) return undefined
+  if (breaksLimit(left, limitMs) || (!outage.recovered && left.badMs > outage.badMs / 2))
+    return undefined
   return { kind: 'own-limit', text: `${problem} That was only while ${bottleneckText(bottleneck)}` }
 }
 

@@ -66,5 +66,7 @@ test('the count of writes has those of the background load', () => {
 test('a few busy seconds are no excuse if service is still down at the limit', () => {
   const dark = { fromNs: 10 * S, untilNs: 44 * S, steadyNs: 20 * S }
   const given = { change: timeouts, course: { dark } }
-  expect(judge({ ...given, load: { ...stated, busy: busy(10, 22) } }).problemKinds).toEqual(['over-limit'])
+  expect(judge({ ...given, load: { ...stated, busy: busy(10, 22) } }).problemKinds).toEqual([
+    'over-limit',
+  ])
 })
