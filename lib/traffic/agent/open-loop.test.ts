@@ -32,3 +32,33 @@ test.for([
     )
   },
 )
+
+test('a database that hangs fills no memory, and every operation still gets its record', async () => {
+  vi.useFakeTimers({ now: 0 })
+  const operations = Array.from({ length: 30_000 }, (_, index) => ({
+    index,
+    kind: 'read-set' as const,
+    key: 's',
+    dueNs: index * 5e5,
+  }))
+  const records: OperationRecord[] = []
+  let most = 0
+  const loop = new OpenLoop(agendaOf({ process: 'a', zone: 'a', operations }), {
+    nowNs: () => Date.now() * 1e6,
+    run: () =>
+      new Promise((resolve) =>
+        setTimeout(resolve, Math.max(1, 12_000 - Date.now()), { outcome: 'ok' }),
+      ),
+    onRecord: (record) => {
+      records.push(record)
+      most = Math.max(most, loop.status().inFlight)
+    },
+  })
+  loop.start()
+  await vi.advanceTimersByTimeAsync(16_000)
+  expect([most, new Set(records.map(({ index }) => index)).size]).toEqual([5000, 30_000])
+  const failed = records.filter(({ outcome }) => outcome === 'fail')
+  expect(Math.min(...failed.map(({ dueNs, sentNs }) => sentNs - dueNs))).toBeGreaterThan(5e9)
+  const last = records.filter(({ dueNs }) => dueNs > 13e9)
+  expect(Math.max(...last.map(({ dueNs, doneNs }) => doneNs - dueNs))).toBeLessThan(3e6)
+})

@@ -3,6 +3,7 @@ import type {
   OperationRecord,
   PlannedOperation,
 } from '../../base/model/operation.ts'
+import { OPERATION_DEADLINE_MS } from '../driver/client/access.ts'
 import { type Agenda, firstDueAt, type Takeover } from '../workloads/agenda.ts'
 import type { ClientStatus } from './protocol.ts'
 
@@ -16,6 +17,10 @@ export interface OpenLoopOptions {
 
 /** A timer that waits longer than this is set again: Node's longest is 24 days. */
 const LONGEST_TIMER_MS = 60_000
+/** Each takes a few kilobytes. Further operations wait in the agenda, which takes none. */
+const MOST_IN_FLIGHT = 5000
+/** The time for which an operation that is given up keeps its place, so that its record is written meanwhile. */
+const GIVING_UP_MS = 100
 
 /**
  * One client. It sends each operation when it is due, no matter how the earlier ones ended, and
@@ -33,6 +38,8 @@ export class OpenLoop {
   #takeovers: Takeover[] = []
   #timer: NodeJS.Timeout | undefined
   #isStopped = true
+  /** Set from when too many operations are in flight, until none is overdue. */
+  #isHeldBack = false
 
   constructor(agenda: Agenda, options: OpenLoopOptions) {
     this.#agenda = agenda
@@ -50,6 +57,7 @@ export class OpenLoop {
     }
     this.#agenda = agenda
     this.#passed = firstIndex
+    this.#isHeldBack = false
   }
 
   /** Skips the operations that were due earlier: a process that died may have sent them. */
@@ -73,8 +81,13 @@ export class OpenLoop {
     for (let index = this.#next(); index !== undefined; index = this.#next()) {
       const waitNs = this.#agenda.dueNs(index) - nowNs()
       if (waitNs > 0) {
+        this.#isHeldBack = false
         const waitMs = Math.min(Math.ceil(waitNs / 1e6), LONGEST_TIMER_MS)
         this.#timer = setTimeout(() => this.start(), waitMs)
+        return
+      }
+      if (this.#inFlight.size >= MOST_IN_FLIGHT) {
+        this.#isHeldBack = true
         return
       }
       this.#passed = index + 1
@@ -83,7 +96,7 @@ export class OpenLoop {
       const sent = this.#send(isOneByOne ? { ...operation, dueNs: nowNs() } : operation).finally(
         () => {
           this.#inFlight.delete(sent)
-          if (isOneByOne && !this.#isStopped) this.start()
+          if ((isOneByOne || this.#isHeldBack) && !this.#isStopped) this.start()
         },
       )
       this.#inFlight.add(sent)
@@ -120,8 +133,14 @@ export class OpenLoop {
     const { nowNs, run, onRecord } = this.#options
     const { process, zone } = this.#agenda
     const sentNs = nowNs()
-    const answer = await run(operation)
+    const isTooLate = this.#isHeldBack && sentNs - operation.dueNs > OPERATION_DEADLINE_MS * 1e6
+    const answer = await (isTooLate ? giveUp() : run(operation))
     this.#counts[answer.outcome] += 1
     onRecord({ ...operation, process, zone, sentNs, doneNs: nowNs(), ...answer })
   }
+}
+
+function giveUp(): Promise<OperationAnswer> {
+  const answer = { outcome: 'fail', error: 'no free connection in time' } as const
+  return new Promise((resolve) => setTimeout(() => resolve(answer), GIVING_UP_MS))
 }
