@@ -151,7 +151,7 @@ test('a killed process is followed by one that tells what was durable and goes o
   await untilStatus(agent, ({ clients }) => (clients[0]?.counts.ok ?? 0) >= 50)
   await end('SIGKILL')
   // A half-written chunk, as a kill may leave it.
-  await appendFile(join(dir, 'history.ndjson'), '{"chunk":99,"incarn')
+  await appendFile(join(dir, 'history', '1'), '{"chunk":99,"incarn')
   const read = agent.history.last
   begin()
   await untilStatus(agent, ({ incarnation }) => incarnation === 2)
@@ -161,7 +161,7 @@ test('a killed process is followed by one that tells what was durable and goes o
   await untilStatus(agent, ({ phase }) => phase === 'stopped')
 
   expect(agent.history.last).toBeGreaterThan(read)
-  const lines = (await readFile(join(dir, 'history.ndjson'), 'utf8')).trimEnd().split('\n')
+  const lines = (await readFile(join(dir, 'history', '1'), 'utf8')).trimEnd().split('\n')
   expect(lines).toHaveLength(agent.status?.lastChunk ?? 0)
   const sent = node.received.map((line) => line.split(' ').at(-1))
   expect(sent.length).toBe(new Set(sent).size)
