@@ -136,7 +136,7 @@ function databaseOptions(command: Command): Command {
       'the operations a second of all zones together, for trials and scenarios (default: 20 in each zone)',
       rate,
     )
-    .option('--size <bytes>', 'fill the database with this much data first, such as 2Gi', size)
+    .option('--size <size>', 'fill the database with this much data first, such as 2Gi', size)
     .option(
       '--hold <time>',
       'how long trials and underLoad keep a fault, such as 5m (at most 15m)',

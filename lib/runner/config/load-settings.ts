@@ -8,7 +8,7 @@ import { chooseFrom } from '../../base/std/nearest.ts'
 import { VARIABLES, withEnvironment } from './environment.ts'
 import { findConfig } from './find-config.ts'
 import { foldersUpFrom, projectRoot } from './root.ts'
-import { type Settings, settingsSchema } from './settings.ts'
+import { type Settings, settingsSchema, usualPathsOf } from './settings.ts'
 import { CONFIG_FILE } from '../../base/model/choices.ts'
 
 export { CONFIG_FILE }
@@ -146,7 +146,9 @@ function check(settings: unknown, path: string, env: NodeJS.ProcessEnv): Setting
     issue?.code === 'unrecognized_keys'
       ? `unknown setting ${[where, issue.keys.join(', ')].filter(Boolean).join('.')}`
       : `${where === '' ? 'the settings' : where}: ${reason?.message ?? 'is not understood'}`
+  const meant = issue?.code === 'unrecognized_keys' ? issue.keys.flatMap(usualPathsOf) : []
+  const guess = meant.length === 0 ? '' : `Did you mean ${meant.join(', ')}? `
   throw new PreflightError(`${source}: ${said}.`, {
-    hint: 'npx zonefall init --print shows every setting there is.',
+    hint: `${guess}npx zonefall init --print shows every setting there is.`,
   })
 }

@@ -334,6 +334,18 @@ export const settingsSchema = z.strictObject({
 /** The checked settings of a `zonefall.config.ts`. */
 export type Settings = z.infer<typeof settingsSchema>
 
+/** The paths at which a setting with this name may have been meant. */
+export function usualPathsOf(name: string): string[] {
+  const shapes = {
+    '': settingsSchema.shape,
+    'databases.NAME.': database.shape,
+    'goals.': settingsSchema.shape.goals.unwrap().shape,
+  }
+  return Object.entries(shapes).flatMap(([path, shape]) =>
+    Object.hasOwn(shape, name) ? path + name : [],
+  )
+}
+
 /** How clients use the databases, by the name of their setup. */
 export function accessOf({ databases = {} }: Settings): AccessBySystem {
   return Object.fromEntries(

@@ -31,12 +31,12 @@ test.for<[Parameters<typeof checkSizes>[0], number, string]>([
   [
     { sizes: { cassandra: GIB }, manifests: own('cassandra') },
     99,
-    'The 1.0 GiB of each server of cassandra are too little',
+    'Each server of cassandra has 1.0 GiB',
   ],
   [
     { sizes: { postgresql: GIB }, manifests: own('postgresql') },
     99,
-    'The 1.0 GiB of each server of pg are too little',
+    'Each server of pg has 1.0 GiB',
   ],
   [{ sizes: { mysql: 2 * GIB }, manifests: own('mysql') }, 10, "the lab's disk has 10.0 GiB free"],
 ])('%j is refused with %i GiB free', async ([options, free, text]) => {

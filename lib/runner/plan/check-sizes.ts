@@ -46,7 +46,7 @@ export async function checkSizes(
       throw new PreflightError(
         `zonefall can't fill ${facts?.title ?? setup}. The size works for Cassandra, MySQL, MariaDB and PostgreSQL.`,
         {
-          hint: 'Leave it out, and load your own data with a Job, or in the setUp of eachZone().',
+          hint: `Use the setting size for the other databases only. To give ${setup} data, use a Job, or the setUp of eachZone().`,
         },
       )
     }
@@ -59,7 +59,7 @@ export async function checkSizes(
       setup in manifests && roomOf(inventory.objects, sets).find((one) => one.bytes < needed)
     if (small) {
       throw new PreflightError(
-        `The ${sizeText(small.bytes)} of each server of ${small.name} are too little for ${size} of rows with their logs.`,
+        `Each server of ${small.name} has ${sizeText(small.bytes)}, which is too little for ${size} of rows with their logs.`,
         { hint: `Give its volumes ${volumeText(needed)}, or choose a smaller size.` },
       )
     }

@@ -1,3 +1,4 @@
+import { availableParallelism } from 'node:os'
 import { customFaultsOf } from '../../base/model/custom-fault.ts'
 import { PreflightError } from '../../base/model/errors.ts'
 import type { LabShape } from '../../base/model/lab-shape.ts'
@@ -41,7 +42,8 @@ import type { PlannedObject } from './objects.ts'
 import { isThere, placesOf, planSystems } from './places.ts'
 import type { RunPlan } from './plan-run.ts'
 import { FUTURE_RUN_ID, type PlannedCall, plannedCalls } from './planned-calls.ts'
-import { notesOnRates, type PlannedRate, planRates } from './rates.ts'
+import { freeOnLabDisk } from './check-sizes.ts'
+import { notesOnLabRates, notesOnRates, type PlannedRate, planRates } from './rates.ts'
 import { type PlannedRisk, planRisks } from './risks.ts'
 import { plannedJobs } from './own-changes.ts'
 import { type PreparedSetup, prepareSetups } from '../preflight/prepare-setup.ts'
@@ -185,7 +187,7 @@ async function describeOn(
   const given = await imagesOfUser(setupsOf(selected), manifests, operators)
   const images = kind === 'lab' ? await planImages(given, settings) : []
   const { onAwsSeconds, ...time } = estimateRunTime(running)
-  const rates = planRates(options.rates ?? {}, running, (setup) =>
+  const rates = planRates(options, running, (setup) =>
     systems
       .filter(({ system }) => system === setup)
       .flatMap(({ volumes }) => volumes.map(({ gib }) => gib)),
@@ -226,6 +228,10 @@ async function describeOn(
       ...notesOnMissingDatabases(withoutExisting(running, foundIn(discoveries))),
       ...run.notes,
       ...notesOnRates(rates, (found ?? bootedLab(shape)).zones.length, prices.usd.crossZoneGib),
+      ...notesOnLabRates(kind === 'lab' ? rates : [], {
+        cores: availableParallelism(),
+        freeGib: (await freeOnLabDisk()) / 2 ** 30,
+      }),
     ],
     ...(preview?.outageLimit && { outageLimitMs: preview.outageLimit.ms }),
     zones: found?.zones ?? null,

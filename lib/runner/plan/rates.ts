@@ -1,6 +1,8 @@
 import { DEFAULT_RATE_PER_ZONE } from '../../base/model/rate.ts'
 import { estimateRunTime, setupOfId } from '../../base/model/run-time.ts'
 import type { ScenarioInfo } from '../../base/model/scenario.ts'
+import { databaseOf } from '../../discovery/recognition/known-databases.ts'
+import type { RunOptions } from '../run/records.ts'
 
 /** The load on one setup with a stated rate. The sizes are estimates for zonefall's own rows. */
 export interface PlannedRate {
@@ -10,6 +12,8 @@ export interface PlannedRate {
   readonly crossZoneGib: number
   /** What each server stores of it, with its logs. */
   readonly storedGib: number
+  /** What the setting `size` takes on each server before that. */
+  readonly filledGib?: number
   /** The smallest of the servers' volumes. Absent if the run makes none. */
   readonly volumeGib?: number
 }
@@ -18,9 +22,13 @@ const BYTES_PER_OPERATION = { crossZone: 1000, stored: 500 } as const
 /** A volume also holds the server's own files. */
 const USABLE_SHARE = 0.7
 
+/** Three servers and their clients, as measured in docs/guides/real-load.md. */
+const LAB_RATE_PER_CORE = 300
+const SERVERS = 3
+
 /** @param volumesOf the sizes of a setup's volumes, in GiB */
 export function planRates(
-  rates: Readonly<Record<string, number>>,
+  { rates = {}, sizes = {} }: Pick<RunOptions, 'rates' | 'sizes'>,
   running: readonly ScenarioInfo[],
   volumesOf: (setup: string) => readonly number[],
 ): PlannedRate[] {
@@ -30,11 +38,13 @@ export function planRates(
     const gibOf = (bytes: number): number =>
       (estimateRunTime(own).onAwsSeconds * perSecond * bytes) / 2 ** 30
     const volumes = volumesOf(setup)
+    const filled = sizes[setup] && databaseOf(setup)?.roomFor?.(sizes[setup])
     return {
       setup,
       perSecond,
       crossZoneGib: gibOf(BYTES_PER_OPERATION.crossZone),
       storedGib: gibOf(BYTES_PER_OPERATION.stored),
+      ...(filled && { filledGib: filled / 2 ** 30 }),
       ...(volumes.length > 0 && { volumeGib: Math.min(...volumes) }),
     }
   })
@@ -46,22 +56,41 @@ export function notesOnRates(
   zones: number,
   crossZoneUsd: number,
 ): string[] {
-  return rates.flatMap(({ setup, perSecond, crossZoneGib, storedGib, volumeGib }) => {
+  return rates.flatMap((planned) => {
+    const { setup, perSecond, crossZoneGib, storedGib } = planned
     const least = zones * DEFAULT_RATE_PER_ZONE
     const rate = perSecond.toLocaleString('en-US')
     const stored = `Each server stores up to about ${gibText(storedGib)} of them, or more with larger rows of your own.`
     const usd = Math.max(0.01, crossZoneGib * crossZoneUsd).toFixed(2)
     return [
       `The clients of ${setup} send ${rate} operations a second in all${perSecond < least ? `, but ${least} in a trial` : ''}. That is about ${gibText(crossZoneGib)} between zones, or ${usd} USD on AWS.`,
-      `${stored} ${fitText(storedGib, volumeGib)}`,
+      `${stored} ${fitText(planned)}`,
     ]
   })
 }
 
-function fitText(storedGib: number, volumeGib: number | undefined): string {
+/** What this machine may be too small for. */
+export function notesOnLabRates(
+  rates: readonly PlannedRate[],
+  { cores, freeGib }: { readonly cores: number; readonly freeGib: number },
+): string[] {
+  return rates.flatMap(({ setup, perSecond, storedGib, filledGib = 0 }) => {
+    const [most, gib] = [cores * LAB_RATE_PER_CORE, SERVERS * (storedGib + filledGib)]
+    return [
+      perSecond > most &&
+        `The lab on this machine carries about ${most.toLocaleString('en-US')} operations a second, so the verdict on ${setup} will probably be unknown.`,
+      gib > freeGib &&
+        `Three servers of ${setup} may store ${gibText(gib)}, but the lab's disk has only ${gibText(freeGib)} free.`,
+    ].filter((note) => note !== false)
+  })
+}
+
+function fitText({ storedGib, filledGib, volumeGib }: PlannedRate): string {
   if (volumeGib === undefined) return 'Check that its volumes have room for that.'
-  if (storedGib <= USABLE_SHARE * volumeGib) return `That fits its volumes of ${volumeGib} GiB.`
-  return `That may not fit its volumes of ${volumeGib} GiB. Give them ${Math.ceil(storedGib / USABLE_SHARE)} GiB, or lower the rate.`
+  const neededGib = Math.ceil(storedGib / USABLE_SHARE + (filledGib ?? 0))
+  const that = filledGib === undefined ? 'That' : 'Together with the filled rows, that'
+  if (neededGib <= volumeGib) return `${that} fits its volumes of ${volumeGib} GiB.`
+  return `${that} may not fit its smallest volume, of ${volumeGib} GiB. Give it ${neededGib} GiB, or lower the rate.`
 }
 
 function gibText(gib: number): string {
