@@ -34,6 +34,8 @@ export const catchUpSchema = z.object({
   ms: z.number(),
   /** When its pod was Ready, from the same moment. */
   readyMs: z.number().exactOptional(),
+  /** Says which probe has killed it meanwhile, and how to avoid that. */
+  probeKill: z.string().exactOptional(),
   longestOutage: longestOutageSchema.exactOptional(),
 })
 export type CatchUp = z.infer<typeof catchUpSchema>

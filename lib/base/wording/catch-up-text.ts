@@ -3,7 +3,7 @@ import { formatDuration } from '../std/text.ts'
 
 export function catchUpSentences(catchUp: CatchUp | undefined): string[] {
   if (!catchUp) return []
-  const { state, pod, ms } = catchUp
+  const { state, pod, ms, probeKill } = catchUp
   const had = `${pod} had all earlier writes ${formatDuration(ms)} after the heal began`
   const texts = {
     'caught-up': `${had}.`,
@@ -11,7 +11,7 @@ export function catchUpSentences(catchUp: CatchUp | undefined): string[] {
     'falling-behind': `${had}, but it falls further behind under this load.`,
     unknown: `zonefall can't tell when ${pod} had caught up.`,
   }
-  return [texts[state]]
+  return [texts[state], ...(probeKill === undefined ? [] : [probeKill])]
 }
 
 export function outageSentences(longest: LongestOutage | undefined): string[] {

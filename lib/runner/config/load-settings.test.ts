@@ -206,3 +206,9 @@ test('a file that is named has to be there', async () => {
 test('no loss can be written as a time, too', () => {
   expect(settingsSchema.parse({ goals: { rpo: '0s' } }).goals).toEqual({ rpo: '0s' })
 })
+
+test('a setting in the wrong place is told where it belongs', async () => {
+  await expect(load(`export default { rate: 300, p99: '1s' }`)).rejects.toMatchObject({
+    hint: expect.stringMatching(/^Did you mean databases\.NAME\.rate, goals\.p99\?/),
+  })
+})

@@ -105,8 +105,12 @@ export class ReturnWatch implements Returning {
       this.#result !== undefined && !this.#outage.isMeasuring(run.timeline.nowMs())
     await inTime(until(wait, () => isOver() || catchUpSentences(watch.soFar)))
     this.#stop.abort()
-    const longestOutage = this.#outage.result
-    const data = { ...(this.#result ?? watch.soFar), ...(longestOutage && { longestOutage }) }
+    const [longestOutage, kill] = [this.#outage.result, this.probeKill]
+    const data = {
+      ...(this.#result ?? watch.soFar),
+      ...(kill && { probeKill: `${kill.reason} ${kill.fix}` }),
+      ...(longestOutage && { longestOutage }),
+    }
     run.timeline.emit({
       kind: CAUGHT_UP,
       text: returnSentences(data).join(' '),
