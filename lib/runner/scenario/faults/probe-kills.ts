@@ -16,29 +16,32 @@ export class ProbeKills {
   count = 0
   cause: Cause | undefined
   readonly #core: Pick<Cluster['core'], 'listNamespacedEvent'>
-  readonly #seen = new Map<string, { restarts: number; kills: number }>()
+  readonly #seen = new Map<string, { endedMs: number; kills: number }>()
 
   constructor({ core }: { readonly core: Pick<Cluster['core'], 'listNamespacedEvent'> }) {
     this.#core = core
   }
 
-  /** Call it every few seconds. The first look at a container only notes its restarts. */
+  /** Call it every few seconds. The first look at a container only notes when it ended last. */
   async look(pods: readonly V1Pod[]): Promise<void> {
-    for (const { metadata: { name = '', namespace = '', uid } = {}, spec, status } of pods) {
-      for (const now of status?.containerStatuses ?? []) {
-        const key = `${uid}/${now.name}`
-        const seen = this.#seen.get(key) ?? { restarts: now.restartCount, kills: 0 }
-        this.#seen.set(key, seen)
+    for (const { metadata = {}, spec, status } of pods) {
+      const { name = '', namespace = '', uid, deletionTimestamp } = metadata
+      for (const now of deletionTimestamp ? [] : (status?.containerStatuses ?? [])) {
         const container = spec?.containers.find((one) => one.name === now.name)
         const [time, end] = [container && startTimeOf(container), lastEndOf(now)]
-        if (!time || !end || now.restartCount <= seen.restarts) continue
+        const [key, endedMs] = [`${uid}/${now.name}`, Number(end?.finishedAt ?? 0)]
+        const seen = this.#seen.get(key) ?? { endedMs, kills: 0 }
+        this.#seen.set(key, seen)
+        if (!time || !end || endedMs <= seen.endedMs) continue
         const { items } = await this.#core.listNamespacedEvent({
           namespace,
           fieldSelector: `involvedObject.uid=${uid}`,
         })
-        seen.restarts = now.restartCount
-        const reasons = new Set(eventsDuring(items, now.name, end).map(({ reason }) => reason))
-        if (!reasons.has('Killing') || !reasons.has('Unhealthy')) continue
+        seen.endedMs = endedMs
+        const had = (reason: string, period: Parameters<typeof eventsDuring>[2]): boolean =>
+          eventsDuring(items, now.name, period).some((one) => one.reason === reason)
+        // After 25 warnings about a pod, the kubelet drops most others, so only the first kill has its own.
+        if (!had('Killing', end) || !had('Unhealthy', {})) continue
         seen.kills += 1
         if (seen.kills <= this.count) continue
         this.count = seen.kills
