@@ -47,7 +47,7 @@ export const NOT_IN_CI: Readonly<Record<string, number>> = {
   'test/own-load/fill.lab.test.ts': 40,
   'test/under-load/busy.lab.test.ts': 230,
   'test/under-load/filled.lab.test.ts': 230,
-  'test/under-load/rate.lab.test.ts': 240,
+  'test/under-load/rate.lab.test.ts': 220,
   'tools/package.lab.test.ts': 220,
 }
 

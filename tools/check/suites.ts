@@ -58,6 +58,7 @@ export const SUITES: Readonly<Record<string, readonly string[]>> = {
   'lib/discovery/rules/': [SURVEY, PLACEMENT, TRIAL, COMMANDS],
   'lib/runner/run/': [CRASH, 'lib/runner/undo/', 'lib/runner/supervisor/', PINS, RUNS],
   'lib/runner/scenario/': [TRIAL, RUNS, SABOTAGE],
+  'lib/runner/scenario/fill/': ['test/under-load/filled', 'test/own-load/fill', TRIAL],
   'lib/cluster/scheduling/': [
     PLACEMENT,
     PREFLIGHT,
