@@ -52,7 +52,12 @@ export class ReturnWatch implements Returning {
     if (!state.deployment || !faultState.loggedIds) return
     const watch = new ReturnWatch(context)
     fault.returning = watch
-    watch.#run(state.deployment, fault).catch(() => undefined)
+    watch.#run(state.deployment, fault).catch(() => {
+      // A goal must not be met just because nothing was measured.
+      const source = { mark: async () => undefined, nowMs: () => 0 }
+      watch.#catchUp = new CatchUpWatch(source, ['the returned server'])
+      watch.#result = { ...watch.#catchUp.soFar, state: 'unknown' }
+    })
     context.atEnd(async () => watch.#stop.abort())
   }
 
