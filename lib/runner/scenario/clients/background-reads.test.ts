@@ -31,7 +31,7 @@ async function run(flaw: Flaw = () => undefined, hasReceipts = false) {
     },
     hasReceipts,
   )
-  clients.run(SECONDS)
+  await clients.run(SECONDS)
   const unread = clients.reads.background
   const records = await clients.stop()
   const { background } = clients.reads

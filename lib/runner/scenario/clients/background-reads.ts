@@ -24,7 +24,7 @@ export interface BackgroundReader
 }
 
 /** A batch has the sets of so many blocks. With receipts it has one, which fits into a client's book. */
-const BLOCKS_IN_A_BATCH = 4
+const BLOCKS_IN_A_BATCH = 2
 /** The records and found ids that may join the histories. They take about 300 MB. */
 const MOST_IN_DOUBT = 3_000_000
 /** A few sets prove that reads were late. */

@@ -16,7 +16,7 @@ export interface RawRecord {
 
 /** The records of some sets with adjacent numbers. */
 interface Block {
-  readonly packed: Buffer[]
+  readonly packed: Uint8Array[]
   loose: RawRecord[]
   /** The records and found values in `loose`. */
   looseSize: number
@@ -81,8 +81,8 @@ export class BackgroundLog {
     block.loose.push(raw)
     block.looseSize += 1 + (raw.record.found?.length ?? 0)
     if (this.#hasEnded || block.looseSize < MOST_LOOSE) return
-    // The result is a part of a larger buffer, which its copy frees.
-    block.packed.push(Buffer.from(deflateRawSync(JSON.stringify(block.loose), { level: 1 })))
+    // The result is a part of a larger buffer, and so would be a copy that is a Buffer.
+    block.packed.push(new Uint8Array(deflateRawSync(JSON.stringify(block.loose), { level: 1 })))
     block.loose = []
     block.looseSize = 0
   }

@@ -1,3 +1,4 @@
+import { setImmediate as nextTurn } from 'node:timers/promises'
 import type {
   OperationAnswer,
   OperationRecord,
@@ -65,8 +66,8 @@ export class ModelClients {
     this.reads = new ClientsReads({ fleet, load: this.#load, database, bundled, facts: {} }, nowNs)
   }
 
-  run(seconds: number): void {
-    this.#send(this.#load.orders, seconds * 1e9)
+  run(seconds: number): Promise<void> {
+    return this.#send(this.#load.orders, seconds * 1e9)
   }
 
   /** Reads everything, and returns the history. */
@@ -76,7 +77,7 @@ export class ModelClients {
     return this.reads.histories().flatMap(({ records }) => records)
   }
 
-  #send(orders: readonly Orders[], untilNs: number): void {
+  async #send(orders: readonly Orders[], untilNs: number): Promise<void> {
     const agendas = orders.map((own) => agendaOf(own))
     const lastsNs = agendas.flatMap((one) =>
       one.endIndex > one.firstIndex ? one.dueNs(one.endIndex - 1) + 1 : [],
@@ -115,6 +116,8 @@ export class ModelClients {
       })
       this.modelMs += performance.now() - beganMs
       for (const [at, report] of reports.entries()) this.#members[at]?.agent.history.take(report)
+      // zlib frees its buffers only between the turns of the event loop.
+      await nextTurn()
     }
   }
 }
