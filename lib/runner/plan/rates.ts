@@ -1,3 +1,4 @@
+import { sizeText } from '../../base/model/fill.ts'
 import { DEFAULT_RATE_PER_ZONE } from '../../base/model/rate.ts'
 import { estimateRunTime, setupOfId } from '../../base/model/run-time.ts'
 import type { ScenarioInfo } from '../../base/model/scenario.ts'
@@ -18,6 +19,7 @@ export interface PlannedRate {
   readonly volumeGib?: number
 }
 
+const GIB = 2 ** 30
 const BYTES_PER_OPERATION = { crossZone: 1000, stored: 500 } as const
 /** A volume also holds the server's own files. */
 const USABLE_SHARE = 0.7
@@ -36,7 +38,7 @@ export function planRates(
     const own = running.filter(({ id }) => setupOfId(id) === setup)
     if (own.length === 0) return []
     const gibOf = (bytes: number): number =>
-      (estimateRunTime(own).onAwsSeconds * perSecond * bytes) / 2 ** 30
+      (estimateRunTime(own).onAwsSeconds * perSecond * bytes) / GIB
     const volumes = volumesOf(setup)
     const filled = sizes[setup] && databaseOf(setup)?.roomFor?.(sizes[setup])
     return {
@@ -44,7 +46,7 @@ export function planRates(
       perSecond,
       crossZoneGib: gibOf(BYTES_PER_OPERATION.crossZone),
       storedGib: gibOf(BYTES_PER_OPERATION.stored),
-      ...(filled && { filledGib: filled / 2 ** 30 }),
+      ...(filled && { filledGib: filled / GIB }),
       ...(volumes.length > 0 && { volumeGib: Math.min(...volumes) }),
     }
   })
@@ -60,10 +62,10 @@ export function notesOnRates(
     const { setup, perSecond, crossZoneGib, storedGib } = planned
     const least = zones * DEFAULT_RATE_PER_ZONE
     const rate = perSecond.toLocaleString('en-US')
-    const stored = `Each server stores up to about ${gibText(storedGib)} of them, or more with larger rows of your own.`
+    const stored = `Each server stores up to about ${sizeText(storedGib * GIB)} of them, or more with larger rows of your own.`
     const usd = Math.max(0.01, crossZoneGib * crossZoneUsd).toFixed(2)
     return [
-      `The clients of ${setup} send ${rate} operations a second in all${perSecond < least ? `, but ${least} in a trial` : ''}. That is about ${gibText(crossZoneGib)} between zones, or ${usd} USD on AWS.`,
+      `The clients of ${setup} send ${rate} operations a second in all${perSecond < least ? `, but ${least} in a trial` : ''}. That is about ${sizeText(crossZoneGib * GIB)} between zones, or ${usd} USD on AWS.`,
       `${stored} ${fitText(planned)}`,
     ]
   })
@@ -80,7 +82,7 @@ export function notesOnLabRates(
       perSecond > most &&
         `The lab on this machine carries about ${most.toLocaleString('en-US')} operations a second, so the verdict on ${setup} will probably be unknown.`,
       gib > freeGib &&
-        `Three servers of ${setup} may store ${gibText(gib)}, but the lab's disk has only ${gibText(freeGib)} free.`,
+        `Three servers of ${setup} may store ${sizeText(gib * GIB)}, but the lab's disk has only ${sizeText(freeGib * GIB)} free.`,
     ].filter((note) => note !== false)
   })
 }
@@ -91,8 +93,4 @@ function fitText({ storedGib, filledGib, volumeGib }: PlannedRate): string {
   const that = filledGib === undefined ? 'That' : 'Together with the filled rows, that'
   if (neededGib <= volumeGib) return `${that} fits its volumes of ${volumeGib} GiB.`
   return `${that} may not fit its smallest volume, of ${volumeGib} GiB. Give it ${neededGib} GiB, or lower the rate.`
-}
-
-function gibText(gib: number): string {
-  return gib < 1 ? `${Math.ceil(gib * 1024)} MiB` : `${gib.toFixed(1)} GiB`
 }
