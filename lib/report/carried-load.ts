@@ -23,7 +23,12 @@ export function carriedLoad(
     ['zone', 'nodes'].includes(declarationOf(name)?.breaks ?? ''),
   )
   const untilNs = toNs(Math.min(healMs, steadyMs))
-  return measureLoad(history, facts, { fromNs: toNs(fromMs), untilNs, takesServers })
+  return measureLoad(history, facts, {
+    fromNs: toNs(fromMs),
+    untilNs,
+    takesServers,
+    endsByItself: steadyMs < healMs,
+  })
 }
 
 const SHARED_CORES =

@@ -6,7 +6,10 @@ const figuresSchema = z.object({
   p99Ms: z.number().exactOptional(),
   /** Set in place of `p99Ms` if over 1 % failed after the failover. */
   hasNoP99: z.literal(true).exactOptional(),
-  /** The share that failed or took over a second in the last 15 s before the heal, outside any downtime. */
+  /**
+   * The share that failed or took over a second in the last 15 s before the heal, outside any downtime. Absent if it
+   * is high, but the heal came too soon after the failover to tell why.
+   */
   lateShare: z.number().exactOptional(),
 })
 export type LoadFigures = z.infer<typeof figuresSchema>

@@ -25,7 +25,7 @@ export const cassandraCatchUp: CatchUpProbe = {
       }
       while (lacking.size > 0) {
         const complete = await Promise.all([...lacking].slice(0, SETS_AT_ONCE).map(isComplete))
-        if (complete.includes(false)) return false
+        if (complete.includes(false)) return `${lacking.size} sets to go`
       }
       return true
     }

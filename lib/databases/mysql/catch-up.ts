@@ -12,7 +12,7 @@ import {
 } from './driver/replication.ts'
 import { showGlobal } from './driver/variables.ts'
 
-type Test = (server: PodConnection) => Promise<boolean>
+type Test = (server: PodConnection) => Promise<true | string>
 
 /** A server has the writes once it has applied the transactions that a writer had at the mark. */
 export const mysqlCatchUp: CatchUpProbe = {
@@ -37,18 +37,23 @@ async function markOf(writer: PodConnection): Promise<Test | undefined> {
     const mark = await lastCommitted(writer)
     return async (server) => {
       const own = await lastCommitted(server)
-      return own.cluster === mark.cluster && own.number >= mark.number
+      return (own.cluster === mark.cluster && own.number >= mark.number) || String(own.number)
     }
   }
   const position = await logPosition(writer)
   if (!position) return undefined
-  if (!(await wordsOf(writer)).isMariaDb) return (server) => hasApplied(server, position, 1)
+  if (!(await wordsOf(writer)).isMariaDb)
+    return async (server) => (await hasApplied(server, position, 1)) || appliedBy(server)
   // Unlike a position in a file, this works for a connection with a name too.
   const [{ gtids } = {}] = await writer.query('SELECT @@gtid_binlog_pos AS gtids')
   return async (server) => {
     const [row] = await server.query('SELECT MASTER_GTID_WAIT(?, 1) AS late', [String(gtids)])
-    return String(row?.['late']) === '0'
+    return String(row?.['late']) === '0' || appliedBy(server)
   }
+}
+
+async function appliedBy(replica: PodConnection): Promise<string> {
+  return String((await replicaStatus(replica))?.appliedPosition)
 }
 
 async function lastCommitted(

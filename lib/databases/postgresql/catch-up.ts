@@ -11,8 +11,11 @@ export const postgresqlCatchUp: CatchUpProbe = {
         await connectionWith(context, deployment, source.pod),
       )
       if (isStandby) continue
-      return async ({ pod }) =>
-        pod === source.pod || hasApplied(await connectionWith(context, deployment, pod), position)
+      return async ({ pod }) => {
+        if (pod === source.pod) return true
+        const server = await connectionWith(context, deployment, pod)
+        return (await hasApplied(server, position)) || (await serverFacts(server)).position
+      }
     }
     return 'none'
   },

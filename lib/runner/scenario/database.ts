@@ -44,8 +44,8 @@ export interface Database extends DatabaseTraits {
   ) => Promise<number | undefined>
 }
 
-/** Whether a server has all writes that had been acknowledged at some moment. */
-export type HasWrites = (server: Placement) => Promise<boolean>
+/** Whether a server has all writes that had been acknowledged at some moment. If not, it says how far it has got. */
+export type HasWrites = (server: Placement) => Promise<true | string>
 
 /** Asks servers how far they have got. Its calls may throw while a server starts. */
 export interface CatchUpProbe {

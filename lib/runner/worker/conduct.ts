@@ -21,6 +21,7 @@ import { redactData } from '../../base/std/redact.ts'
 import { within } from '../../base/std/poll.ts'
 import { collectCluster } from './collect-logs.ts'
 import { healScenario } from './take-down.ts'
+import { demandsOf } from '../run/demands.ts'
 import { judgeGoals, missedGoal, unmeasuredGoals } from '../../verdict/scenario/goals.ts'
 import { asJudged, type CausedFault } from '../../verdict/scenario/proof.ts'
 import { placeOfCall } from './check-calls.ts'
@@ -261,10 +262,13 @@ export async function conductScenario(
     }
     const wanted = zoneTest ? {} : (run.options.goals ?? {})
     const goals =
-      numbers && !zoneTest ? judgeGoals(wanted, { evidence, numbers }) : unmeasuredGoals(wanted)
+      !zoneTest &&
+      (numbers
+        ? judgeGoals(wanted, { evidence, numbers })
+        : unmeasuredGoals(wanted, demandsOf(run.options, info.file).rate))
     if (goals) evidence.push({ atMs: run.timeline.nowMs(), ...goals })
     const loss = spoiled && !isProven && numbers && missedLossGoal(wanted, { evidence, numbers })
-    const missed = verdict.outcome === 'pass' && goals?.verdict !== 'true' ? goals : loss
+    const missed = verdict.outcome === 'pass' && goals && goals.verdict !== 'true' ? goals : loss
     if (missed) {
       thrown = { error: missedGoal(missed) }
       verdict = outcomeOfError(thrown.error)

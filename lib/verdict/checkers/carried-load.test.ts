@@ -75,6 +75,40 @@ test.for<[string, Parameters<typeof loadOf>, (boolean | undefined)[]]>([
   expect(judgeLoad(loadOf(...given).load, 50).map((one) => one.measure.holds)).toEqual(holds)
 })
 
+test.for<[string, Latency, object, boolean | undefined]>([
+  ['prompt answers', failover, {}, true],
+  [
+    'some errors',
+    (second, slot) => failover(second, slot) && dropping(second, slot),
+    {},
+    undefined,
+  ],
+  [
+    'some errors, if nothing could prolong it',
+    (second, slot) => failover(second, slot) && dropping(second, slot),
+    { endsByItself: true },
+    true,
+  ],
+])(
+  'the rate under a fault that ends 10 s after its failover, with %s',
+  ([, latency, more, holds]) => {
+    const { history, facts } = loadOf(latency, failover)
+    const load = measureLoad(history, facts, { ...FAULT, untilNs: 41 * S, ...more })
+    expect(judgeLoad(load, undefined).map((one) => one.measure.holds)).toEqual([holds])
+  },
+)
+
+test('a share that was taken over only in the last moment leaves the fault measured', () => {
+  const { history, facts } = loadOf(dropping)
+  const late = history.with(1395, { ...history[1395]!, forZone: 'b' })
+  expect(judgeLoad(measureLoad(late, facts, FAULT), undefined)[0]?.measure.holds).toBe(false)
+})
+
+test('the goal p99 is not met if nothing was measured', () => {
+  expect(judgeLoad(undefined, 50)).toMatchObject([{ measure: { limit: 'at most 50 ms' } }])
+  expect(judgeLoad(undefined, 50)[0]?.measure.holds).toBeUndefined()
+})
+
 test('without a stated rate or a goal, nothing is judged', () => {
   const { history, facts } = loadOf(dropping)
   expect(

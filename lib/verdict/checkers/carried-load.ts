@@ -3,6 +3,7 @@ import { isUnrecorded, type OperationRecord } from '../../base/model/operation.t
 import type { Counted, LoadFacts } from '../../base/model/rate.ts'
 import { tenths } from '../../base/std/tenths.ts'
 import { type Countable, countOf, latencyMs } from './findings.ts'
+import { MOST_LATE } from './load-limits.ts'
 import { attemptsOf, findBadSeconds, SLOW_NS } from './outage.ts'
 import { isPrompt, overloadUntil } from './served-rate.ts'
 import { bottleneckIn, outsideBusyTime } from './starved.ts'
@@ -17,7 +18,7 @@ const SLOWER = 5
  */
 const SHEDDING = { slower: 1.5, medianMs: 10 } as const
 /** The end of a fault shows whether the servers keep up. A shorter fault may have had only its failover. */
-const TELLING_NS = 15e9
+export const TELLING_NS = 15e9
 
 export type LoggedOperation = Omit<Counted, 'count'> &
   Pick<OperationRecord, 'key' | 'error' | 'pinned' | 'stale' | 'background'>
@@ -31,6 +32,8 @@ interface Span {
 /** A fault, from its injection until its heal. */
 export interface FaultSpan extends Span {
   readonly takesServers: boolean
+  /** Set if it had no heal, so that nobody could have let it last longer. */
+  readonly endsByItself?: boolean
 }
 
 /**
@@ -49,8 +52,8 @@ export function measureLoad(
   const forZones = [...new Set(taken.flatMap(({ forZone }) => forZone ?? []))].toSorted()
   const isLeft = ({ zone }: Operation): boolean => !forZones.includes(zone)
   const logged = recorded.filter(isLeft)
-  const span = wholeSecondsOf(taken.length > 0 ? taken : within(logged, fault))
-  if (!(span.untilNs > span.fromNs)) return undefined
+  const span = [taken, within(logged, fault)].map(wholeSecondsOf).find((one) => lengthOf(one) > 0)
+  if (!span) return undefined
   const all = [...logged, ...facts.background.filter(isLeft)]
   const isDown = downtimeIn(logged, span)
   const failover = failoverIn(isDown, span)
@@ -61,11 +64,13 @@ export function measureLoad(
     const p99Ms = latencyMs(failover ? some : some.filter(isServed), 0.99)
     const last = within(some, { ...span, fromNs: span.untilNs - TELLING_NS })
     const steady = last.filter(({ dueNs }) => !isDown(dueNs))
-    const late = countOf(steady.filter((one) => !isPrompt(one)))
+    const late = countOf(steady.filter((one) => !isPrompt(one))) / Math.max(1, countOf(steady))
+    // In a short time, the slow operations may still belong to the failover.
+    const isTelling = lengthNs >= TELLING_NS || late <= MOST_LATE
     return {
       ...(p99Ms < Infinity && some.some(isServed) && { p99Ms: tenths(p99Ms) }),
       ...(p99Ms === Infinity && { hasNoP99: true }),
-      lateShare: lengthNs < TELLING_NS ? 0 : late / Math.max(1, countOf(steady)),
+      ...(isTelling ? { lateShare: late } : fault.endsByItself && { lateShare: 0 }),
     }
   }
   const usual = all.filter((one) => one.doneNs < fault.fromNs && isServed(one))

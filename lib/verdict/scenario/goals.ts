@@ -50,7 +50,9 @@ export function judgeGoals(
   const measures = numbers.flatMap((fault) => [
     ...(rtoMs === undefined ? [] : recoveries(fault, held, rtoMs)),
     ...(rpoMs === undefined ? [] : losses(fault, numbers, rpoMs)),
-    ...judgeLoad(fault.load, p99Ms).map(({ measure }) => measure),
+    ...judgeLoad(fault.load, fault.zones.some(({ due }) => due > 0) ? p99Ms : undefined).map(
+      ({ measure }) => measure,
+    ),
   ])
   if (measures.length === 0) return undefined
   const missed = measures.filter(({ holds }) => holds === false)
@@ -67,9 +69,12 @@ export function judgeGoals(
   }
 }
 
-/** The result if the effects of the faults could not be measured; undefined without goals. */
-export function unmeasuredGoals({ rtoMs, rpoMs, p99Ms }: Goals): Evidence | undefined {
-  if ((rtoMs ?? rpoMs ?? p99Ms) === undefined) return undefined
+/** The result if the effects of the faults could not be measured; undefined without goals or a rate. */
+export function unmeasuredGoals(
+  { rtoMs, rpoMs, p99Ms }: Goals,
+  statedRate?: number,
+): Evidence | undefined {
+  if ((rtoMs ?? rpoMs ?? p99Ms ?? statedRate) === undefined) return undefined
   const summary = 'The goals could not be checked, because the effects of the faults are not known.'
   return { check: 'goals', verdict: 'unknown', summary }
 }
@@ -78,7 +83,7 @@ export function unmeasuredGoals({ rtoMs, rpoMs, p99Ms }: Goals): Evidence | unde
 export function missedGoal({ summary, verdict }: Evidence): MissedGoalError | InconclusiveError {
   if (verdict === 'unknown')
     return new InconclusiveError(summary, {
-      hint: 'Lost writes are counted by clients.stop(), and not for the workload availability.',
+      hint: 'Lost writes are counted by clients.stop(), and not for the workload availability. A rate and the goal p99 need a fault that lasts, as under underLoad.',
     })
   return new MissedGoalError(summary, { hint: 'The goals are in zonefall.config.ts.' })
 }

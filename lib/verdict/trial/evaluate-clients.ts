@@ -57,7 +57,10 @@ export function evaluateClients(facts: ClientsFacts): ClientsVerdict {
   const load =
     facts.load &&
     measureLoad(history.records, facts.load, { ...course.dark, takesServers: !isSickZone(plan) })
-  const service = withLoadLimits(evaluateService(facts, dark, after), judgeLoad(load, plan.p99Ms))
+  const service = withLoadLimits(
+    evaluateService(facts, dark, after),
+    facts.load ? judgeLoad(load, plan.p99Ms) : [],
+  )
   const darkMs = Math.round((course.dark.untilNs - course.dark.fromNs) / 1e6)
   const cutOffStaleMs = history.staleMs(plan.zone, plan.others, course.dark)
   const measured = (kind: Kind): Interruption => ({

@@ -2,6 +2,7 @@ import { STORY } from '../../../base/model/timeline.ts'
 import { offTheClock } from '../../../base/std/deadline.ts'
 import { until } from '../../../base/std/poll.ts'
 import { formatDuration } from '../../../base/std/text.ts'
+import { TELLING_NS } from '../../../verdict/checkers/carried-load.ts'
 import { STEADY_NS } from '../../../verdict/checkers/steady-service.ts'
 import { longestHoldMs } from '../../preflight/outage/outage-limit.ts'
 import type { ScenarioContext } from '../context.ts'
@@ -88,7 +89,7 @@ export async function hold(
   const { timeline } = clients.context.run
   const fromMs = timeline.nowMs()
   const wasSteady = await steadyUnderFaults(clients, patience)
-  const endMs = allowedEndMs(clients, time)
+  const endMs = allowedEndMs(clients, wasSteady ? withTimeToMeasure(clients, time) : time)
   const text = `watch the clients until ${formatDuration(endMs - lastSeenMs(clients))} after the fault took effect`
   const hasHadItsWait = !wasSteady && timeline.nowMs() >= endMs
   const waitedMs = Math.max(0, endMs - timeline.nowMs())
@@ -98,6 +99,14 @@ export async function hold(
     return !hasHadItsWait && steadyUnderFaults(clients, patience, true)
   })
   return { fromMs, untilMs: timeline.nowMs(), waitedMs, isSteady }
+}
+
+/** A stated rate is judged by the last seconds of the fault, which must lie after the failover. */
+function withTimeToMeasure(clients: CheckedClients, time: HoldTime): HoldTime {
+  const ms = clients.context.run.timeline.nowMs() + TELLING_NS / 1e6 - lastSeenMs(clients)
+  return clients.loadFacts?.statedRate === undefined || ms <= time.ms
+    ? time
+    : { ms, isGiven: false }
 }
 
 /** Shortens a hold that would outlast the limit of a fault. A scenario that has asked for more is unknown. */

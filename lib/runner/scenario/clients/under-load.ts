@@ -3,6 +3,7 @@ import { givenMs, type OptionsOf } from '../../../base/model/call-options.ts'
 import { AvailabilityError } from '../../../base/model/errors.ts'
 import { timeLimitMs } from '../../worker/assertions/time-limit.ts'
 import { watchCalls } from '../../worker/stray-calls.ts'
+import { whileProgressing } from '../faults/progress.ts'
 import { conclude } from '../checks.ts'
 import { untilCarried } from './stated-rate.ts'
 import type { ScenarioContext } from '../context.ts'
@@ -13,7 +14,7 @@ import { HOLD_OPTIONS, type LoadParams } from './clients-options.ts'
 import type { Clients } from './clients.ts'
 import { chooseHoldTime, hold, type HoldTime, steadyUnderFaults, timeAfterReturn } from './hold.ts'
 import { loggedIdsOf } from './logged-ids.ts'
-import { catchUpLimitOf } from '../faults/return-watch.ts'
+import { demandsOf } from '../../run/demands.ts'
 import type { CatchUp } from '../../../base/model/catch-up.ts'
 import { judgeCatchUp } from '../../../verdict/checkers/catch-up.ts'
 import { sparedZones } from './spared-zones.ts'
@@ -80,7 +81,7 @@ class Load {
 
   async run(body: LoadBody): Promise<void> {
     const [clients, notes] = [this.#clients, this.#notes]
-    const { control, faultState } = clients.context
+    const { run, state, control, faultState } = clients.context
     await clients.start()
     const outer = faultState.loggedIds
     using restore = new DisposableStack()
@@ -98,7 +99,7 @@ class Load {
     if (wrong.length > 0)
       conclude(control, 'database is healthy', AvailabilityError, { wrong, summary: '' })
     for (const catchUp of this.#catchUps) {
-      const found = judgeCatchUp(catchUp, catchUpLimitOf(clients.context.run.options))
+      const found = judgeCatchUp(catchUp, demandsOf(run.options, state.file).catchUp)
       if (found.wrong.length + found.unknown.length > 0)
         conclude(control, 'servers catch up', AvailabilityError, { ...found, summary: '' })
     }
@@ -193,7 +194,13 @@ class Load {
     // The database can't be healthy under a fault that began before this load.
     if (context.faultState.caused.some(({ awaitsHeal }) => awaitsHeal)) return []
     const text = 'wait until the database is healthy again'
-    const { wrong } = await context.run.timeline.span('step', { text }, () => awaitHealthy(context))
+    const { wrong } = await context.run.timeline.span('step', { text }, () =>
+      whileProgressing(
+        () => awaitHealthy(context),
+        (found) => found.wrong.length === 0,
+        () => this.#faults.map(({ returning }) => returning?.progress).join(),
+      ),
+    )
     const kills = this.#faults.flatMap(({ returning }) => returning?.probeKill ?? [])
     return wrong.length === 0
       ? []

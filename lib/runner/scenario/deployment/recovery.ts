@@ -5,6 +5,8 @@ import { STORY } from '../../../base/model/timeline.ts'
 import { poll, WaitTimeoutError } from '../../../base/std/poll.ts'
 import { DATABASE_UP } from '../clients/phases.ts'
 import type { ScenarioContext } from '../context.ts'
+import type { Returning } from '../faults/fault-record.ts'
+import { whileProgressing } from '../faults/progress.ts'
 import type { Deployment } from './deployment.ts'
 import { existingOf } from './read-setup.ts'
 import { findProblems } from './steady-state.ts'
@@ -29,23 +31,28 @@ function testedNames({ run, state }: ScenarioContext): string[] {
  * Waits until the database is whole after a heal. If an existing one isn't, the run stops.
  *
  * @param nodesBack waits for what the fault took away
- * @param inVain ends the wait early, unless the database is a running one
+ * @param returning prolongs the wait, or ends it early unless the database is a running one
  * @returns why it isn't whole
  */
 export async function awaitRecovery(
   context: ScenarioContext,
   deployment: Deployment<Database>,
   nodesBack: () => Promise<unknown> = () => Promise.resolve(),
-  inVain?: Promise<void>,
+  returning?: Pick<Returning, 'progress' | 'killedInVain'>,
 ): Promise<string | undefined> {
   const { run, state } = context
   const name = existingOf(run, state.file)?.name
   const story = (text: string): void => run.timeline.emit({ kind: STORY, text })
   if (name !== undefined) story(`Waiting until the servers of ${name} are back.`)
-  const waiting = lastingProblem(context, deployment, nodesBack)
+  const waiting = whileProgressing(
+    () => lastingProblem(context, deployment, nodesBack),
+    (problem) => problem === undefined || deployment.memory.rivalPrimaries !== undefined,
+    () => returning?.progress,
+  )
   // It goes on by itself if it is given up.
   waiting.catch(() => undefined)
-  const givenUp = name === undefined ? inVain?.then(() => 'A server did not start.') : undefined
+  const givenUp =
+    name === undefined ? returning?.killedInVain.then(() => 'A server did not start.') : undefined
   const problem = await Promise.race([waiting, givenUp ?? waiting])
   if (problem !== undefined) {
     if (name !== undefined) stop(context, `${name} did not recover. Look after it now: ${problem}`)

@@ -2,6 +2,7 @@ import { expect, test } from 'vitest'
 import type { CatchUp } from '../../../base/model/catch-up.ts'
 import { judgeCatchUp } from '../../../verdict/checkers/catch-up.ts'
 import { CatchUpWatch } from './catch-up-watch.ts'
+import { whileProgressing } from './progress.ts'
 
 /**
  * The pod `back` is Ready 10 s after the heal.
@@ -16,22 +17,25 @@ async function watch(applied: (second: number) => number, canTell = true): Promi
       async mark([first]) {
         const mark = second
         expect(first?.pod).toBe('primary')
-        return canTell ? async () => applied(second) >= mark : undefined
+        return canTell ? async () => applied(second) >= mark || String(applied(second)) : undefined
       },
     },
     ['back'],
   )
-  for (; second < 300; second += 1) {
-    const placements = ['back', 'primary'].map((pod) => ({
-      pod,
-      uid: pod,
-      volumes: [],
-      ready: pod === 'primary' || second >= 10,
-    }))
-    const result = await watching.look(placements)
-    if (result) return result
+  const wait = async () => {
+    for (const end = second + 300; second < end; second += 1) {
+      const placements = ['back', 'primary'].map((pod) => ({
+        pod,
+        uid: pod,
+        volumes: [],
+        ready: pod === 'primary' || second >= 10,
+      }))
+      const result = await watching.look(placements)
+      if (result) return result
+    }
+    return undefined
   }
-  return watching.soFar
+  return (await whileProgressing(wait, Boolean, () => watching.progress)) ?? watching.soFar
 }
 
 test.for<[string, (second: number) => number, Partial<CatchUp>]>([
@@ -46,6 +50,16 @@ test.for<[string, (second: number) => number, Partial<CatchUp>]>([
     'that applies half as fast',
     (second) => second / 2 - 20,
     { state: 'falling-behind', ms: 40_000 },
+  ],
+  [
+    'that needs three waits for its backlog',
+    (second) => Math.min(second, 2 * second - 1400),
+    { state: 'caught-up', ms: 700_000 },
+  ],
+  [
+    'that stops halfway',
+    (second) => Math.min(-100, second - 500),
+    { state: 'behind', ms: 900_000 },
   ],
   ['that applies nothing', () => -60, { state: 'behind', ms: 300_000 }],
 ])('a server %s', async ([, applied, expected]) => {

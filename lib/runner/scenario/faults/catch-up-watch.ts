@@ -19,6 +19,9 @@ export interface CatchUpSource {
 
 /** Finds out when the servers that a fault has hit have the writes from before its heal, and whether they keep up. */
 export class CatchUpWatch {
+  /** How often a server that was behind has got further. */
+  progress = 0
+  readonly #positions = new Map<string, string>()
   readonly #source: CatchUpSource
   readonly #hit: readonly string[]
   #mark: { readonly has: HasWrites; readonly atMs: number } | undefined
@@ -57,8 +60,11 @@ export class CatchUpWatch {
     const { has, atMs } = this.#mark
     const askedMs = this.#source.nowMs()
     const had: string[] = []
-    for (const one of ready)
-      if (this.#lacking.includes(one.pod) && (await has(one))) had.push(one.pod)
+    for (const one of ready.filter(({ pod }) => this.#lacking.includes(pod))) {
+      const found = await has(one)
+      if (found === true) had.push(one.pod)
+      else this.#notePosition(one.pod, found)
+    }
     const left = this.#lacking.filter((pod) => !had.includes(pod))
     const first = this.#first
     if (left.length > 0) {
@@ -74,6 +80,11 @@ export class CatchUpWatch {
     this.#mark = undefined
     this.#lacking = this.#hit
     return this.look(placements)
+  }
+
+  #notePosition(pod: string, position: string): void {
+    if ((this.#positions.get(pod) ?? position) !== position) this.progress += 1
+    this.#positions.set(pod, position)
   }
 
   #result(state: CatchUp['state']): CatchUp {

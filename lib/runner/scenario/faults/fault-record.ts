@@ -29,6 +29,7 @@ interface Seen {
 /** See `ReturnWatch`. */
 export interface Returning {
   readonly probeKill: Cause | undefined
+  readonly progress: number
   readonly killedInVain: Promise<void>
   unlessKilled<Result>(waiting: Promise<Result>): Promise<Result>
   caughtUp(): Promise<CatchUp | undefined>

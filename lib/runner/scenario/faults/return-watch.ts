@@ -3,37 +3,24 @@ import { type CatchUp, CAUGHT_UP } from '../../../base/model/catch-up.ts'
 import { catchUpSentences, returnSentences } from '../../../base/wording/catch-up-text.ts'
 import { AvailabilityError } from '../../../base/model/errors.ts'
 import type { Cause } from '../../../base/model/risk.ts'
-import type { RunOptions } from '../../../base/model/run-options.ts'
 import { budgetMs } from '../../../base/std/budgets.ts'
 import { inTime, until, WaitTimeoutError } from '../../../base/std/poll.ts'
 import type { Placement } from '../../../cluster/probes/placement.ts'
-import type { CatchUpLimit } from '../../../verdict/checkers/catch-up.ts'
 import type { ScenarioContext } from '../context.ts'
 import type { Database } from '../database.ts'
+import { demandsOf } from '../../run/demands.ts'
 import type { Deployment } from '../deployment/deployment.ts'
 import { CatchUpWatch } from './catch-up-watch.ts'
 import type { FaultRecord, Returning } from './fault-record.ts'
 import { OutageEstimate } from './outage-estimate.ts'
 import { ProbeKills } from './probe-kills.ts'
+import { whileProgressing } from './progress.ts'
 
 const EVERY_MS = 1000
 /** A server may keep a part of its progress, so a later start can still succeed. */
 const KILLS_IN_VAIN = 3
 /** The wait for a figure that decides nothing. */
 const UNASKED_WAIT_MS = 60_000
-
-/** See `judgeCatchUp`. */
-export function catchUpLimitOf({
-  goals,
-  rates,
-  sizes,
-}: { readonly [Name in 'goals' | 'rates' | 'sizes']?: RunOptions[Name] | undefined }):
-  | CatchUpLimit
-  | undefined {
-  return (goals?.catchUpMs ?? rates ?? sizes) === undefined
-    ? undefined
-    : { goalMs: goals?.catchUpMs }
-}
 
 /** Watches the servers that a fault has hit, from the beginning of its heal under load. */
 export class ReturnWatch implements Returning {
@@ -72,6 +59,11 @@ export class ReturnWatch implements Returning {
     return this.#kills.cause
   }
 
+  /** It grows whenever a server that is behind has applied more writes. */
+  get progress(): number {
+    return this.#catchUp?.progress ?? 0
+  }
+
   /** Resolves once a probe has done so too often to wait any longer. */
   get killedInVain(): Promise<void> {
     return this.#killed.promise
@@ -95,10 +87,10 @@ export class ReturnWatch implements Returning {
 
   /** Waits until the healthy servers have caught up, and tells the reports. Undefined if the fault has hit none. */
   async caughtUp(): Promise<CatchUp | undefined> {
-    const { run } = this.#context
+    const { run, state } = this.#context
     const watch = this.#catchUp
     if (!watch || this.#stop.signal.aborted) return undefined
-    const limit = catchUpLimitOf(run.options)
+    const limit = demandsOf(run.options, state.file).catchUp
     const waitMs = limit ? Math.max(budgetMs('ringUp'), limit.goalMs ?? 0) : UNASKED_WAIT_MS
     const wait = {
       what: 'the servers to catch up',
@@ -108,7 +100,11 @@ export class ReturnWatch implements Returning {
     } as const
     const isOver = (): boolean =>
       this.#result !== undefined && !this.#outage.isMeasuring(run.timeline.nowMs())
-    await inTime(until(wait, () => isOver() || catchUpSentences(watch.soFar)))
+    await whileProgressing(
+      () => inTime(until(wait, () => isOver() || catchUpSentences(watch.soFar))),
+      () => !limit || isOver(),
+      () => this.progress,
+    )
     this.#stop.abort()
     const [longestOutage, kill] = [this.#outage.result, this.probeKill]
     const data = {
@@ -131,7 +127,7 @@ export class ReturnWatch implements Returning {
 
   async #run(deployment: Deployment<Database>, { plan }: FaultRecord): Promise<void> {
     const { signal } = this.#stop
-    const { run, faultState } = this.#context
+    const { run, state, faultState } = this.#context
     // The scenario's own connections must not wait for these questions.
     await using own = this.#context.aside()
     const isHit = ({ pod, node, zone, ready }: Placement): boolean =>
@@ -140,7 +136,7 @@ export class ReturnWatch implements Returning {
     const placements = await deployment.placements()
     const hit = placements.filter(isHit).map(({ pod }) => pod)
     const probe = deployment.database.catchUp
-    const isAsked = catchUpLimitOf(run.options) !== undefined
+    const isAsked = demandsOf(run.options, state.file).catchUp !== undefined
     if (hit.length > 0 && (isAsked || (probe && !probe.isCostly))) {
       this.#catchUp = new CatchUpWatch(
         {

@@ -14,13 +14,12 @@ import {
 } from '../../preflight/outage/outage-limit.ts'
 import { isPodReady } from '../../../cluster/kube/pod-state.ts'
 import type { Placement } from '../../../cluster/probes/placement.ts'
-import type { RunOptions } from '../../run/records.ts'
 import type { TrialPlan } from '../../../verdict/trial/record.ts'
 import { lostNodeToleranceMs } from '../../../cluster/scheduling/taints.ts'
 import type { ScenarioContext } from '../context.ts'
 import { liveZone } from '../faults/fault-zones.ts'
 import { type ZoneLike, zoneNameOf } from '../zones.ts'
-import { catchUpLimitOf } from '../faults/return-watch.ts'
+import type { Demands } from '../../run/demands.ts'
 import { outageFactsOf } from '../faults/outage-guard.ts'
 import type { DatabaseReview } from './tested-database.ts'
 import { givenMs } from '../../../base/model/call-options.ts'
@@ -51,7 +50,7 @@ interface Setting {
   readonly review: Pick<DatabaseReview, 'primary' | 'hasManyWriters'> & {
     readonly members: readonly Pick<Placement, 'pod' | 'zone'>[]
   }
-  readonly runOptions: Pick<RunOptions, 'goals' | 'holdMs' | 'rates' | 'sizes'>
+  readonly runOptions: Demands
   /** The time in the dark that this trial needs, whatever `--hold` says. */
   readonly longMs?: number
   /** What the probes need. A sick zone has no long trial that would wait for them. */
@@ -65,7 +64,7 @@ export function planTrial(
   {
     zones,
     review,
-    runOptions: { goals, holdMs = 0, rates, sizes },
+    runOptions: { goals, holdMs = 0, rate, catchUp },
     longMs = 0,
     usualHoldMs = 0,
   }: Setting,
@@ -78,7 +77,6 @@ export function planTrial(
   const isSick = isSickZone({ fault })
   const withPod = others.find((other) => review.members.some((one) => one.zone === other))
   const { towards = withPod ?? next } = options
-  const catchUp = catchUpLimitOf({ goals, rates, sizes })
   return {
     zone,
     others,
@@ -93,7 +91,7 @@ export function planTrial(
     holdMs: Math.max(
       holdMs,
       longMs,
-      rates ? AT_STATED_RATE_MS : 0,
+      rate ? AT_STATED_RATE_MS : 0,
       isSick ? Math.max(SICK_MS, usualHoldMs) : 0,
     ),
     hasOneWriter: review.primary !== undefined && !review.hasManyWriters,

@@ -146,8 +146,9 @@ async function takeZoneAway(
         plan.secondFailure === 'empty-disks'
           ? awaitNodesUsable(context.run.cluster, nodes)
           : active.recovered()
-      const killed = record?.returning?.killedInVain
-      return timeline.span('step', { text }, () => awaitRecovery(context, deployment, back, killed))
+      return timeline.span('step', { text }, () =>
+        awaitRecovery(context, deployment, back, record?.returning),
+      )
     },
     afterReturn: async (hasRejoined) => {
       const { returning } = record ?? {}

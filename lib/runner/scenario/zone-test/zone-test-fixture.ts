@@ -14,6 +14,7 @@ import { byDanger, type ZoneOutlook, zoneToPartition } from './choose-zone.ts'
 import { gatherOperators } from './gather-operators.ts'
 import { longOutageMs } from './long-outage.ts'
 import { candidatesOf, lookAt, type Outlook } from './outlook.ts'
+import { demandsOf } from '../../run/demands.ts'
 import { planAllowedTrial, type SurviveOptions } from './plan-trial.ts'
 import { recordTrial } from './record-trial.ts'
 import { relatedPods } from './related-pods.ts'
@@ -120,7 +121,7 @@ export abstract class ZoneTestFixture extends ClientsFixture<DatabaseOptions> {
     const { plan, longMs, ...allowed } = await planAllowedTrial(context, name, options, {
       zones: this.#zones,
       review,
-      runOptions: run.options,
+      runOptions: demandsOf(run.options, context.state.file),
       longMs: await this.#longMs(options),
       usualHoldMs: usualHoldMs(review.layouts.now.pods),
     })

@@ -1,0 +1,24 @@
+import type { RunOptions } from '../../base/model/run-options.ts'
+import type { CatchUpLimit } from '../../verdict/checkers/catch-up.ts'
+import { fileStem } from '../project/collect.ts'
+
+/** What a run asks of one database. The rates and sizes of other databases don't count. */
+export interface Demands extends Pick<RunOptions, 'goals' | 'holdMs'> {
+  /** In operations a second. */
+  readonly rate?: number | undefined
+  /** In bytes. */
+  readonly size?: number | undefined
+  /** See `judgeCatchUp`. */
+  readonly catchUp?: CatchUpLimit | undefined
+}
+
+export function demandsOf(
+  options: Pick<RunOptions, 'goals' | 'holdMs' | 'rates' | 'sizes'>,
+  scenarioFile: string,
+): Demands {
+  const [setup = ''] = fileStem(scenarioFile).split('/')
+  const [rate, size] = [options.rates?.[setup], options.sizes?.[setup]]
+  const goalMs = options.goals?.catchUpMs
+  const catchUp = (goalMs ?? rate ?? size) === undefined ? undefined : { goalMs }
+  return { ...options, rate, size, catchUp }
+}
