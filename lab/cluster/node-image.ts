@@ -2,7 +2,12 @@ import { mkdir, readFile, writeFile } from 'node:fs/promises'
 import { cpus, totalmem } from 'node:os'
 import { dirname, join } from 'node:path'
 import { stringify } from 'yaml'
-import { LAB_ZONE_FOLDER, type NodeLabels, type NodeSize } from '../../lib/base/model/lab-shape.ts'
+import {
+  LAB_ZONE_FOLDER,
+  type LabPool,
+  type NodeLabels,
+  type NodeSize,
+} from '../../lib/base/model/lab-shape.ts'
 import type { MachineSpec } from '../ec2/backend.ts'
 import { cgroups } from '../machine/cgroups.ts'
 import { type MachineImage, type MachineSite, NO_INTERNET_FILE } from '../machine/machines.ts'
@@ -45,6 +50,7 @@ export interface NodeImageOptions {
   /** What a node offers to pods, in place of what its instance type does. */
   readonly size: NodeSize | undefined
   readonly labelsOf: (spec: MachineSpec) => NodeLabels
+  readonly taintsOf: (spec: MachineSpec) => LabPool['taints']
   readonly ec2Endpoint: string
   readonly timers: Timers
   /** The folder with the list that forget-images.sh reads. */
@@ -252,7 +258,7 @@ export function cgroupSettings(version: 1 | 2, cgroup: string): Record<string, u
 function kubeletConfig(
   spec: MachineSpec,
   site: MachineSite,
-  { timers, unkind, size }: NodeImageOptions,
+  { timers, unkind, size, taintsOf }: NodeImageOptions,
 ): string {
   const totalMiB = Math.floor(totalmem() / 2 ** 20)
   const shape = nodeShape(instanceType(spec.instanceType))
@@ -275,7 +281,7 @@ function kubeletConfig(
     resolvConf: '/etc/resolv.conf',
     maxPods: size?.pods ?? shape.maxPods,
     providerID: `aws:///${spec.zone}/${spec.instanceId}`,
-    registerWithTaints: registrationOf(spec)?.taints,
+    registerWithTaints: registrationOf(spec)?.taints ?? taintsOf(spec),
     // The host is larger than an instance. The difference is reserved for the system.
     systemReserved: size
       ? {}

@@ -29,13 +29,21 @@ export const ROLES: readonly Role[] = [
 const labelValue = z.string().regex(/^[\w.-]{0,63}$/)
 const labels = z.record(z.string().regex(/^[\w./-]+$/), labelValue)
 const count = z.int().positive()
+const taint = z.strictObject({ key: z.string(), value: z.string(), effect: z.string() })
 
 export const labShape: z.ZodType<LabShape> = z.strictObject({
   zones: z
     .array(z.strictObject({ name: labelValue, labels }))
     .min(1)
     .max(MAX_LAB_ZONES),
-  pools: z.array(z.strictObject({ labels, zones: z.array(labelValue), nodesPerZone: count })),
+  pools: z.array(
+    z.strictObject({
+      labels,
+      zones: z.array(labelValue),
+      nodesPerZone: count,
+      taints: z.array(taint).optional(),
+    }),
+  ),
   nodeSize: z.strictObject({ cpus: count, memoryMiB: count, pods: count }).optional(),
   hasLocalDisks: z.boolean(),
 })

@@ -47,7 +47,7 @@ import { keepDoing } from '../std/keep-doing.ts'
 import type { Death } from '../std/death.ts'
 import type { LabPaths } from '../std/paths.ts'
 import { type DaemonConfig, DESCRIPTORS, ROLES } from './config.ts'
-import { CLUSTER_NAME, nodegroup, labelsOfNode } from './nodegroup.ts'
+import { CLUSTER_NAME, nodegroup, labelsOfNode, taintsOfNode } from './nodegroup.ts'
 
 const EC2_PORT = 8000
 const REGISTRY_PORT = 5000
@@ -113,6 +113,7 @@ export class Lab {
           ...(config.unkind ? { unkind: { logind: config.artifacts.logind } } : {}),
           size: shape.nodeSize,
           labelsOf,
+          taintsOf: (spec) => taintsOfNode(shape, this.#scaling?.snapshot() ?? [], spec),
           ec2Endpoint,
           timers: config.timers,
           realImages: paths.realImages,

@@ -20,9 +20,7 @@ export function labelsOfNode(
   groups: readonly GroupStatus[],
   { instanceId, zone }: MachineSpec,
 ): NodeLabels {
-  const found = groups.findIndex(({ members }) =>
-    members.some((one) => one.instanceId === instanceId),
-  )
+  const found = groupIndexOf(groups, instanceId)
   const ofPool = pools[found]?.labels ?? {}
   return {
     'eks.amazonaws.com/nodegroup': nameOf(Math.max(0, found)),
@@ -30,6 +28,19 @@ export function labelsOfNode(
     ...ofPool,
     ...(Object.keys(ofPool).length > 0 && { [STAND_IN_LABEL]: 'true' }),
   }
+}
+
+/** The taints that a node gets from its pool. */
+export function taintsOfNode(
+  { pools }: LabShape,
+  groups: readonly GroupStatus[],
+  { instanceId }: MachineSpec,
+): LabPool['taints'] {
+  return pools[groupIndexOf(groups, instanceId)]?.taints
+}
+
+function groupIndexOf(groups: readonly GroupStatus[], instanceId: string): number {
+  return groups.findIndex(({ members }) => members.some((one) => one.instanceId === instanceId))
 }
 
 /** The Auto Scaling group of a pool, like the one that EKS creates for a managed node group. */

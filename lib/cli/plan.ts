@@ -39,6 +39,7 @@ export function planText(plan: Plan, flags: ChartFlags & TextFlags = {}): string
   // Nobody has to approve what a run does to a lab.
   const isBrief = plan.target === 'lab' && !flags.verbose
   return [
+    ...obstaclesText(plan),
     ...(plan.unseenSchemas ?? []).map(cleanLine),
     ...whereText(plan),
     ...plan.notes,
@@ -72,8 +73,6 @@ export function planText(plan: Plan, flags: ChartFlags & TextFlags = {}): string
           `  Not checked against the cluster, because this user may not create them: ${plan.unjudged.join(', ')}`,
         ]
       : []),
-    ...(plan.withoutNode.length > 0 ? ['Would wait for a node or a quota at the moment:'] : []),
-    ...plan.withoutNode.map((text) => `  ${text}`),
     '',
     ...faultsText(plan),
     ...(!isBrief && plan.calls.some(({ call }) => call === 'SuspendProcesses')
@@ -91,9 +90,22 @@ export function planText(plan: Plan, flags: ChartFlags & TextFlags = {}): string
           '',
         ]),
     ...timeAndCost(plan, flags),
-    ...(plan.refusals.length === 0 ? [] : ['', 'A run would be refused:']),
-    ...plan.refusals.flatMap(({ text, todo }) => [`  ${text}`, `    ${todo}`]),
   ].join('\n')
+}
+
+/** What would stop the run, keep it waiting, or leave a part of it out. */
+function obstaclesText({ refusals, withoutNode, scenarios, target }: Plan): string[] {
+  const skipped = Map.groupBy(target === 'lab' ? [] : scenarios, (one) => one.skippedBecause)
+  const sections = {
+    'A run would be refused:': refusals.flatMap(({ text, todo }) => [text, `  ${todo}`]),
+    'Would wait for a node or a quota at the moment:': withoutNode,
+    'Would be skipped:': [...skipped].flatMap(([why, some]) =>
+      why === null ? [] : `${some.map(({ id }) => id).join(', ')}: ${why}`,
+    ),
+  }
+  return Object.entries(sections).flatMap(([heading, lines]) =>
+    lines.length === 0 ? [] : [heading, ...lines.map((line) => `  ${line}`), ''],
+  )
 }
 
 /** With Kubernetes' usual timers, and with the time that its trial needs to decide. */

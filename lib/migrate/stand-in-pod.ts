@@ -53,7 +53,9 @@ export function standInFor({ metadata, spec }: V1Pod, zone: string): V1Pod {
       ...rest,
       nodeSelector: { ...rest.nodeSelector, [ZONE_LABEL]: zone },
       initContainers: initContainers.map((one) =>
-        idle(one, one.restartPolicy === 'Always' ? LIFE_SECONDS : 0),
+        one.restartPolicy === 'Always'
+          ? Object.assign(idle(one, LIFE_SECONDS), { restartPolicy: 'Always' })
+          : idle(one, 0),
       ),
       containers: containers.map((one) => idle(one, LIFE_SECONDS)),
       // The kubelet may change the owner of all files on a claim that others use.
@@ -76,6 +78,10 @@ function idle(container: V1Container, seconds: number): V1Container {
     readinessProbe: _readiness,
     startupProbe: _startup,
     volumeDevices: _devices,
+    // These would restart a container, which a pod that never restarts may not do.
+    resizePolicy: _resize,
+    restartPolicyRules: _rules,
+    restartPolicy: _restart,
     ...rest
   } = container
   return { ...rest, command: ['sh', '-c', `exec sleep ${seconds}`] }

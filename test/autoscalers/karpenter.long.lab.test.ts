@@ -7,8 +7,8 @@ import { GOOD_NIGHT, GOOD_OUTAGE, SizedCluster } from './sized-cluster.ts'
 
 /** Nights in a row under Karpenter's real controllers, which consolidate at once. */
 const NIGHTS = [
-  { night: 1, database: 'etcd', pool: 'db' },
-  { night: 2, database: 'cassandra', pool: 'shared' },
+  { night: 1, database: 'cassandra', pool: 'db' },
+  { night: 2, database: 'etcd', pool: 'shared' },
 ] as const
 const NAME = 'karpenter'
 const SHARED = { 'karpenter.sh/nodepool': 'shared' }
@@ -22,6 +22,7 @@ beforeAll(async () => {
   // One node of a node group has the add-ons, and is not in scope.
   const system = { labels: {}, zones: ZONES.slice(0, 1), nodesPerZone: 1 }
   cluster = await SizedCluster.start(NAME, [system], { nodePools: ['db', 'shared'], subnetIds: [] })
+  await cluster.fillDaemonSets(6)
   await applyNodePools(cluster.admin, built)
   await startKarpenter(NAME, built, join(cluster.out, 'karpenter.log'))
   await cluster.grant('--node-groups=karpenter/db,karpenter/shared')

@@ -20,6 +20,9 @@ spec:
         - key: topology.kubernetes.io/zone
           operator: In
           values: [us-east-1a, us-east-1b, us-east-1c]
+        # As in Karpenter's first steps. The cheapest of these types takes eight pods.
+        - { key: karpenter.k8s.aws/instance-category, operator: In, values: [c, m, r] }
+        - { key: karpenter.k8s.aws/instance-generation, operator: Gt, values: ['2'] }
       taints: [{ key: dedicated, value: db, effect: NoSchedule }]
 ---
 apiVersion: karpenter.sh/v1
@@ -39,3 +42,4 @@ spec:
         - key: topology.kubernetes.io/zone
           operator: In
           values: [us-east-1a, us-east-1b, us-east-1c]
+        - { key: node.kubernetes.io/instance-type, operator: In, values: [t3.medium] }

@@ -120,9 +120,19 @@ test('a pod that is too large for the group is refused with the autoscaler’s w
   await expect(
     reserveRoom(cluster, target, [{ pod: ring('8Gi'), zone: 'c' }], { held }),
   ).rejects.toMatchObject({
-    message: expect.stringMatching(/no node in c for ring, .*8320Mi .*: no group fits\.$/),
+    message: expect.stringMatching(/no node in c for ring, .*8192Mi .*: no group fits\.$/),
     hint: expect.stringContaining('Let db launch'),
   })
+})
+
+test('a memory limit that no node has is given up, and the request gets its room', async () => {
+  const resources = { requests: { memory: '100Mi' }, limits: { memory: '64Gi' } }
+  const pod = { spec: { containers: [{ name: 'c', image: 'none', resources }] } }
+  const needs = [{ pod, zone: 'c' }]
+  expect(await unmetNeeds(cluster, target, needs)).toEqual(needs)
+  await using held = new AsyncDisposableStack()
+  await reserveRoom(cluster, target, needs, { held })
+  expect(added).toEqual([])
 })
 
 test('a waiting pod gets a node after its zone’s cordon, and the undo releases that node', async () => {
@@ -151,11 +161,15 @@ test('a waiting pod gets a node after its zone’s cordon, and the undo releases
   expect(JSON.stringify(await cluster.core.listNode())).not.toMatch(/zonefall\.io|scale-down/)
 })
 
-test('a zone that has lost its last node gets one', async () => {
+test('a zone gets a node as soon as its last one is being deleted', async () => {
   await using keeper = new RoomKeeper(
     runOf(),
     ZONES.map((zone) => ({ pod: ring('1Gi'), zone })),
   )
+  await changeNode(cluster, 'db-c', () => ({
+    metadata: { finalizers: ['karpenter.sh/termination'] },
+    spec: { unschedulable: true },
+  }))
   await cluster.core.deleteNode({ name: 'db-c' })
   await expect
     .poll(

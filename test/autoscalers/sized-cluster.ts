@@ -105,6 +105,27 @@ export class SizedCluster {
     })
   }
 
+  /** Adds DaemonSets until each node has this many. */
+  async fillDaemonSets(count: number): Promise<void> {
+    const { apps } = this.lab.admin
+    const { length } = (await apps.listDaemonSetForAllNamespaces()).items
+    for (let at = length; at < count; at += 1) {
+      const labels = { app: `agent-${at}` }
+      const resources = { requests: { cpu: '20m', memory: '32Mi' } }
+      const spec = {
+        tolerations: [{ operator: 'Exists' }],
+        priorityClassName: 'system-node-critical',
+        containers: [{ name: 'agent', image: 'registry.k8s.io/pause:3.10', resources }],
+      }
+      const template = { metadata: { labels }, spec }
+      const body = {
+        metadata: { name: labels.app },
+        spec: { selector: { matchLabels: labels }, template },
+      }
+      await apps.createNamespacedDaemonSet({ namespace: 'kube-system', body })
+    }
+  }
+
   async awaitNeighbours(): Promise<void> {
     await this.admin.kubectl(
       '-n shop wait deployments --all --for=condition=Available --timeout=5m',

@@ -1,10 +1,12 @@
 import { mkdir, readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 
-/** It has the account in ACCOUNT, finds things only if HAS_ALL is set, and fails the call in FAILS. */
+/** It has the account in ACCOUNT, finds things only if HAS_ALL is set, and fails the call in FAILS. TIED_TO is the role of its access entry. */
 const AWS = `case "$2" in
   "\${FAILS:-}") exit 254 ;;
   get-caller-identity) echo "$ACCOUNT" ;;
+  get-role) [ "$4" = AWSServiceRoleForFIS ] && [ -z "\${HAS_ALL:-}" ] && exit 254; echo AROANOW ;;
+  describe-access-entry) [ "\${HAS_ALL:-}" ] && echo "\${TIED_TO:-AROANOW}" ;;
   get-* | describe-*) [ "\${HAS_ALL:-}" ] ;;
 esac`
 

@@ -115,6 +115,7 @@ export const SECONDS: Readonly<Record<string, number>> = {
   'test/autoscalers/cluster-autoscaler.long.lab.test.ts': 540,
   'test/autoscalers/karpenter.long.lab.test.ts': 1320,
   'test/autoscalers/room.long.lab.test.ts': 20,
+  'test/autoscalers/tainted-groups.long.lab.test.ts': 540,
   'test/nights/nights.long.lab.test.ts': 1200,
   'test/on-call/on-call.long.lab.test.ts': 1500,
   'test/own-load/examples.long.lab.test.ts': 170,

@@ -19,6 +19,7 @@ import (
 
 type instance struct {
 	ID    string `xml:"instanceId"`
+	Type  string `xml:"instanceType"`
 	Zone  string `xml:"placement>availabilityZone"`
 	State string `xml:"instanceState>name"`
 }
@@ -72,6 +73,22 @@ func zones(ctx context.Context) ([]string, error) {
 	}
 	err := call(ctx, "DescribeAvailabilityZones", url.Values{}, &answer)
 	return answer.Names, err
+}
+
+type instanceType struct {
+	Name                  string `xml:"instanceType"`
+	VCPUs                 int64  `xml:"vCpuInfo>defaultVCpus"`
+	MemoryMiB             int64  `xml:"memoryInfo>sizeInMiB"`
+	Interfaces            int64  `xml:"networkInfo>maximumNetworkInterfaces"`
+	AddressesPerInterface int64  `xml:"networkInfo>ipv4AddressesPerInterface"`
+}
+
+func instanceTypes(ctx context.Context) ([]instanceType, error) {
+	var answer struct {
+		Types []instanceType `xml:"instanceTypeSet>item"`
+	}
+	err := call(ctx, "DescribeInstanceTypes", url.Values{}, &answer)
+	return answer.Types, err
 }
 
 // instances returns those of all NodePools, including the terminated ones.

@@ -14,10 +14,11 @@ import (
 func main() {
 	// As on AWS, a volume's zone counts whichever label names it.
 	v1.NormalizedLabels["topology.ebs.csi.aws.com/zone"] = corev1.LabelTopologyZone
+	v1.WellKnownLabels.Insert(categoryLabel, generationLabel)
 
 	ctx, op := operator.NewOperator()
 	kube := op.GetClient()
-	lab := &provider{kube: kube, machine: machineIn(lo.Must(zones(ctx)))}
+	lab := &provider{kube: kube, machines: machinesIn(lo.Must(zones(ctx)), lo.Must(instanceTypes(ctx)))}
 	lo.Must0(op.Add(manager.RunnableFunc(lab.followInterruptions)))
 	cluster := state.NewCluster(op.Clock, kube, lab)
 	all := controllers.NewControllers(ctx, op.Manager, op.Clock, kube, op.EventRecorder, lab, lab, cluster, op.InstanceTypeStore)

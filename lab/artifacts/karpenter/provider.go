@@ -15,58 +15,28 @@ import (
 	"github.com/awslabs/operatorpkg/status"
 	"github.com/samber/lo"
 	corev1 "k8s.io/api/core/v1"
-	"k8s.io/apimachinery/pkg/api/resource"
 	"k8s.io/apimachinery/pkg/util/wait"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/log"
 	v1 "sigs.k8s.io/karpenter/pkg/apis/v1"
 	"sigs.k8s.io/karpenter/pkg/cloudprovider"
-	"sigs.k8s.io/karpenter/pkg/scheduling"
 	"sigs.k8s.io/karpenter/pkg/test/v1alpha1"
 )
 
 type provider struct {
-	kube    client.Client
-	machine *cloudprovider.InstanceType
-}
-
-var machineLabels = map[string]string{
-	corev1.LabelInstanceTypeStable: "t3.medium",
-	corev1.LabelArchStable:         "amd64",
-	corev1.LabelOSStable:           "linux",
-	v1.CapacityTypeLabelKey:        v1.CapacityTypeOnDemand,
-}
-
-// machineIn describes the only instance type, with the resources that its node has for pods.
-func machineIn(zones []string) *cloudprovider.InstanceType {
-	machine := &cloudprovider.InstanceType{
-		Name:         machineLabels[corev1.LabelInstanceTypeStable],
-		Requirements: scheduling.NewLabelRequirements(machineLabels),
-		Overhead:     &cloudprovider.InstanceTypeOverhead{},
-		Capacity: corev1.ResourceList{
-			corev1.ResourceCPU:    resource.MustParse("1930m"),
-			corev1.ResourceMemory: resource.MustParse("3309Mi"),
-			corev1.ResourcePods:   resource.MustParse("17"),
-		},
-	}
-	machine.Requirements.Add(scheduling.NewRequirement(corev1.LabelTopologyZone, corev1.NodeSelectorOpIn, zones...))
-	for _, zone := range zones {
-		place := map[string]string{corev1.LabelTopologyZone: zone, v1.CapacityTypeLabelKey: v1.CapacityTypeOnDemand}
-		offering := cloudprovider.Offering{Requirements: scheduling.NewLabelRequirements(place), Price: 0.04, Available: true}
-		machine.Offerings = append(machine.Offerings, &offering)
-	}
-	return machine
+	kube     client.Client
+	machines cloudprovider.InstanceTypes
 }
 
 func (p *provider) Create(ctx context.Context, claim *v1.NodeClaim) (*v1.NodeClaim, error) {
-	offerings := p.machine.Offerings.Compatible(scheduling.NewNodeSelectorRequirementsWithMinValues(claim.Spec.Requirements...))
-	if len(offerings) == 0 {
-		return nil, cloudprovider.NewInsufficientCapacityError(errors.New("the lab has no such zone"))
+	typeName, offering := cheapestFor(claim, p.machines)
+	if offering == nil {
+		return nil, cloudprovider.NewInsufficientCapacityError(errors.New("the lab has no such instance type in that zone"))
 	}
 	var answer struct {
 		Instance instance `xml:"instancesSet>item"`
 	}
-	err := call(ctx, "RunInstances", p.launchForm(claim, offerings[0].Zone()), &answer)
+	err := call(ctx, "RunInstances", launchForm(claim, typeName, offering.Zone()), &answer)
 	if refusal, ok := errors.AsType[ec2Error](err); ok && refusal.Code == "InsufficientInstanceCapacity" {
 		return nil, cloudprovider.NewInsufficientCapacityError(err)
 	}
@@ -77,12 +47,12 @@ func (p *provider) Create(ctx context.Context, claim *v1.NodeClaim) (*v1.NodeCla
 }
 
 // launchForm has the tags that AWS's provider sets. lab/cluster/node-user-data.ts reads the user data.
-func (p *provider) launchForm(claim *v1.NodeClaim, zone string) url.Values {
+func launchForm(claim *v1.NodeClaim, typeName, zone string) url.Values {
 	taints := slices.Concat(claim.Spec.Taints, claim.Spec.StartupTaints, []corev1.Taint{v1.UnregisteredNoExecuteTaint})
 	userData := lo.Must(json.Marshal(map[string]any{"labels": claim.Labels, "taints": taints}))
 	form := url.Values{
 		"ImageId":                         {os.Getenv("LAB_IMAGE")},
-		"InstanceType":                    {p.machine.Name},
+		"InstanceType":                    {typeName},
 		"MinCount":                        {"1"},
 		"MaxCount":                        {"1"},
 		"ClientToken":                     {string(claim.UID)},
@@ -105,8 +75,13 @@ func (p *provider) launchForm(claim *v1.NodeClaim, zone string) url.Values {
 
 func (p *provider) claimOf(one instance) *v1.NodeClaim {
 	claim := &v1.NodeClaim{}
-	claim.Labels = lo.Assign(machineLabels, map[string]string{corev1.LabelTopologyZone: one.Zone})
-	claim.Status = v1.NodeClaimStatus{ProviderID: one.providerID(), Capacity: p.machine.Capacity.DeepCopy(), Allocatable: p.machine.Capacity.DeepCopy()}
+	claim.Labels = lo.Assign(labelsOf(one.Type), map[string]string{corev1.LabelTopologyZone: one.Zone})
+	claim.Status.ProviderID = one.providerID()
+	for _, machine := range p.machines {
+		if machine.Name == one.Type {
+			claim.Status.Capacity, claim.Status.Allocatable = machine.Capacity.DeepCopy(), machine.Capacity.DeepCopy()
+		}
+	}
 	return claim
 }
 
@@ -160,7 +135,7 @@ func (p *provider) followInterruptions(ctx context.Context) error {
 }
 
 func (p *provider) GetInstanceTypes(context.Context, *v1.NodePool) ([]*cloudprovider.InstanceType, error) {
-	return []*cloudprovider.InstanceType{p.machine}, nil
+	return p.machines, nil
 }
 
 func (p *provider) IsDrifted(context.Context, *v1.NodeClaim) (cloudprovider.DriftReason, error) {

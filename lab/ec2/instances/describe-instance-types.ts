@@ -64,8 +64,8 @@ function typeView(type: InstanceType): XmlObject {
     processorInfo: { supportedArchitectures: ['x86_64'] },
     vCpuInfo: {
       defaultVCpus: type.vCpus,
-      defaultCores: type.vCpus / 2,
-      defaultThreadsPerCore: 2,
+      defaultCores: type.vCpus / (type.threadsPerCore ?? 2),
+      defaultThreadsPerCore: type.threadsPerCore ?? 2,
     },
     memoryInfo: { sizeInMiB: type.memoryMiB },
     instanceStorageSupported: false,

@@ -5,6 +5,8 @@ export interface InstanceType {
   readonly currentGeneration: boolean
   readonly burstable: boolean
   readonly vCpus: number
+  /** Default: 2. */
+  readonly threadsPerCore?: number
   readonly memoryMiB: number
   readonly networkPerformance: string
   readonly maximumNetworkInterfaces: number
@@ -57,6 +59,37 @@ const ALL: readonly InstanceType[] = [
     memoryMiB: 16384,
     networkPerformance: 'Up to 10 Gigabit',
     addressesPerInterface: 15,
+  },
+  {
+    ...NITRO,
+    ...TWO_CORES,
+    name: 't3.small',
+    burstable: true,
+    memoryMiB: 2048,
+    networkPerformance: 'Up to 5 Gigabit',
+    addressesPerInterface: 4,
+  },
+  {
+    ...NITRO,
+    name: 'c7a.medium',
+    burstable: false,
+    vCpus: 1,
+    threadsPerCore: 1,
+    maximumNetworkInterfaces: 2,
+    memoryMiB: 2048,
+    networkPerformance: 'Up to 12.5 Gigabit',
+    addressesPerInterface: 4,
+  },
+  {
+    ...NITRO,
+    name: 'm7a.medium',
+    burstable: false,
+    vCpus: 1,
+    threadsPerCore: 1,
+    maximumNetworkInterfaces: 2,
+    memoryMiB: 4096,
+    networkPerformance: 'Up to 12.5 Gigabit',
+    addressesPerInterface: 4,
   },
   {
     ...XEN,

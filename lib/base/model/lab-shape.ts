@@ -16,6 +16,8 @@ export interface LabPool {
   readonly labels: NodeLabels
   readonly zones: readonly string[]
   readonly nodesPerZone: number
+  /** Each node registers with these, also a replacement. */
+  readonly taints?: readonly Readonly<Record<'key' | 'value' | 'effect', string>>[] | undefined
 }
 
 export interface NodeSize {

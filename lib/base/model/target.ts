@@ -73,16 +73,19 @@ export type PullRules = z.infer<typeof pullRulesSchema>
 const autoscalerSchema = z.enum(['Karpenter', 'Cluster Autoscaler'])
 export type Autoscaler = z.infer<typeof autoscalerSchema>
 
+const taintsSchema = z
+  .array(z.object({ key: z.string(), value: z.string().exactOptional(), effect: z.string() }))
+  .readonly()
+export type Taint = z.infer<typeof taintsSchema>[number]
+
 /** A node group or NodePool in which the consent lets a run ask for nodes. */
 const growingGroupSchema = z.object({
   name: z.string(),
   /** All its nodes have this label. */
   label: z.object({ key: z.string(), value: z.string() }),
   zones: strings,
-  /** Those of a NodePool. The run's pods tolerate them. */
-  taints: z
-    .array(z.object({ key: z.string(), value: z.string().exactOptional(), effect: z.string() }))
-    .readonly(),
+  /** Those of a NodePool. */
+  taints: taintsSchema,
   mayEraseDisks: z.boolean(),
 })
 export type GrowingGroup = z.infer<typeof growingGroupSchema>
@@ -111,6 +114,8 @@ const scopeSchema = z.object({
    * group may grow.
    */
   autoscalers: z.array(autoscalerSchema).readonly().exactOptional(),
+  /** The taints that the run's pods tolerate. Absent if there are none. */
+  tolerated: taintsSchema.exactOptional(),
   /** Absent if the run may not ask for nodes. */
   growing: z.array(growingGroupSchema).readonly().exactOptional(),
 })

@@ -1,11 +1,17 @@
 import { inspectTarget } from '../../runner/preflight/preflight.ts'
-import { explainApiError } from '../../cluster/kube/client/cluster.ts'
+import type { V1Node, V1Taint } from '@kubernetes/client-node'
+import { Cluster, explainApiError } from '../../cluster/kube/client/cluster.ts'
 import { PreflightError } from '../../base/model/errors.ts'
 import type { ExistingDatabase } from '../../base/model/existing-database.ts'
 import { chooseTarget, type TargetOptions } from '../../runner/project/choose-target.ts'
 import { checkAwsRights } from './aws.ts'
 import type { Finding } from './finding.ts'
-import type { Zone } from '../../base/model/target.ts'
+import { EDIT_CONSENT } from '../../base/model/safety-rules.ts'
+import type { TargetDescription, Zone } from '../../base/model/target.ts'
+import { zoneOfNode } from '../../cluster/kube/volume-affinity.ts'
+import { tolerating } from '../../cluster/manifests/transform/in-scope.ts'
+import { lastingTaints, taintText, untolerated } from '../../cluster/scheduling/taints.ts'
+import { nodesIn } from '../../cluster/targets/scope.ts'
 import { awaitsFirstNode } from '../../cluster/targets/growth.ts'
 
 /** The approximate length of a nightly run: the doctor doesn't know which run is planned. */
@@ -52,6 +58,7 @@ export async function checkSafety(
     const nodes = zones.flatMap((zone) => zone.nodes.flatMap(({ instanceId }) => instanceId ?? []))
     const facts = [
       ...futureZones(zones),
+      ...(existing.length > 0 ? [] : await closedZones(description)),
       ...notes
         .filter((note) => !found.some(({ text }) => text === note))
         .map((text): Finding => ({
@@ -92,6 +99,29 @@ export async function checkSafety(
       },
     ]
   }
+}
+
+/** Only a note, because the user's manifests may have tolerations of their own. */
+async function closedZones(target: TargetDescription): Promise<Finding[]> {
+  const { items } = await (await Cluster.connect(target)).core.listNode()
+  const spec = tolerating({ containers: [] }, target.scope)
+  const barring = (node: V1Node): V1Taint[] =>
+    untolerated({ spec }, { spec: { taints: lastingTaints(node) } })
+  const closed = target.zones
+    .map((zone) => nodesIn(items, [zone]))
+    .filter((nodes) => nodes.every((node) => barring(node).length > 0))
+    .flat()
+  if (closed.length === 0) return []
+  const listed = (of: (node: V1Node) => (string | undefined)[]): string =>
+    [...new Set(closed.flatMap(of))].join(', ')
+  return [
+    {
+      check: 'nodes',
+      state: 'note',
+      text: `The samples can't run in ${listed((node) => [zoneOfNode(node)])}, because the nodes in scope have the taint ${listed((node) => barring(node).map(taintText))}.`,
+      todo: `If these nodes are meant for runs, name their group under "tolerateTaintsOf": ${EDIT_CONSENT}`,
+    },
+  ]
 }
 
 function futureZones(zones: readonly Zone[]): Finding[] {

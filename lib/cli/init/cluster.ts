@@ -13,6 +13,7 @@ import { eksTarget } from '../../cluster/targets/eks.ts'
 import { kubeconfigTarget } from '../../cluster/targets/kubeconfig.ts'
 import { readNodePools } from '../../cluster/kube/node-pools.ts'
 import { futureNode } from '../../cluster/targets/growth.ts'
+import { taintsOfGroups } from '../../cluster/targets/tolerated.ts'
 import { findGrowth } from './growth.ts'
 
 /** What `init` reads from a cluster. */
@@ -22,6 +23,8 @@ export interface FoundCluster {
   readonly nodes: readonly V1Node[]
   /** The groups in which a run may ask for nodes. */
   readonly growing: readonly GrowingGroup[]
+  /** The groups of these nodes that have taints. A NodePool that may grow is left out. */
+  readonly tainted: readonly string[]
   readonly clusterUid: string
   readonly description: TargetDescription
   readonly facts: TemplateFacts & { readonly nodeGroups: readonly string[] }
@@ -96,6 +99,11 @@ export async function askCluster(
     cluster,
     nodes: [...nodesIn(nodes, zones), ...futureNodes],
     growing,
+    tainted: covered.filter(
+      (group) =>
+        taintsOfGroups([group], nodesIn(nodes, zones)).length > 0 &&
+        !growing.some(({ name, taints }) => name === group && taints.length > 0),
+    ),
     description,
     facts: {
       target: kind,

@@ -3,7 +3,11 @@ import { fitsIntoRole, rolesTemplate } from '../../cluster/aws/roles-template.ts
 import { CONFIG_FILE, loadSettings } from '../../runner/config/load-settings.ts'
 import { configTemplate, type TemplateFacts } from '../../runner/config/template.ts'
 import { existingManifest } from '../../runner/preflight/rights/access-manifest.ts'
-import { type ConsentAdvice, consentManifest } from '../../runner/preflight/consent.ts'
+import {
+  type Consent,
+  type ConsentAdvice,
+  consentManifest,
+} from '../../runner/preflight/consent.ts'
 import { CONSENT } from '../../base/model/safety-rules.ts'
 import { explainApiError } from '../../cluster/kube/client/cluster.ts'
 import { PreflightError } from '../../base/model/errors.ts'
@@ -45,6 +49,8 @@ interface InitFlags extends ClusterChoice {
   readonly force: Force
 }
 
+const NAMESPACE = /^([a-z0-9]([-a-z0-9]*[a-z0-9])?|\*)$/
+
 function checkFlags({
   context,
   adminContext,
@@ -65,6 +71,12 @@ function checkFlags({
   if (adminContext !== undefined && adminContext === context) {
     throw new PreflightError('--context and --admin-context must differ.', {
       hint: 'If runs are to act as the administrator, omit --admin-context.',
+    })
+  }
+  const odd = [namespace ?? [], neighbours ?? []].flat().find((name) => !NAMESPACE.test(name))
+  if (odd !== undefined) {
+    throw new PreflightError(`${JSON.stringify(odd)} is not the name of a namespace.`, {
+      hint: 'Write each name in full, as kubectl get namespaces prints it.',
     })
   }
   if (namespace === CONSENT.namespace) {
@@ -110,6 +122,10 @@ export async function init(flags: InitFlags, command: Command): Promise<void> {
     neighbours: await findNeighbours(found, { namespace, allowed }, database),
     freezesBecause: limits.freezesBecause,
   }
+  // A taint reserves nodes for somebody, so only the user may choose them.
+  const taints = flags.nodeGroups
+    ? { tolerateTaintsOf: found.tainted }
+    : { reserved: found.tainted }
   const rbac = database
     ? existingManifest(namespace, [database])
     : rbacFor(namespace, found.description.kubernetesVersion)
@@ -119,7 +135,11 @@ export async function init(flags: InitFlags, command: Command): Promise<void> {
   const workflow = workflowFor(flags, settings, {})
   const written = await writeFiles(
     {
-      [INIT_FILES.consent]: consentFor(found, { ...advice, namespaces: allowed }, database),
+      [INIT_FILES.consent]: consentFor(
+        found,
+        { ...advice, ...taints, namespaces: allowed },
+        database,
+      ),
       [INIT_FILES.rbac]: exemption === 'written' ? withExemption(rbac, namespace) : rbac,
       ...(account && accountFiles(account, flags.role)),
       [INIT_FILES.setup]: setupScript(steps),
@@ -129,6 +149,11 @@ export async function init(flags: InitFlags, command: Command): Promise<void> {
   )
   if (!written.includes(CONFIG_FILE)) {
     console.log(`For this cluster, your settings should have: ${knownSettings(facts).join(', ')}`)
+  }
+  if (taints.reserved?.length) {
+    console.log(
+      `Runs get no pods onto ${taints.reserved.join(', ')}, because of their taints. To allow that, remove the # under "tolerateTaintsOf" in ${INIT_FILES.consent}.`,
+    )
   }
   for (const line of limits.notes) console.log(line)
   for (const line of explainNeeds(advice, exemption, namespace)) console.log(line)
@@ -210,7 +235,7 @@ async function initProject(flags: InitFlags): Promise<void> {
 
 function consentFor(
   { clusterUid, facts, growing }: FoundCluster,
-  entries: ConsentAdvice & { readonly namespaces: readonly string[] },
+  entries: ConsentAdvice & Pick<Consent, 'namespaces' | 'tolerateTaintsOf'>,
   database: ExistingDatabase | undefined,
 ): string {
   const faults = consentedFaults(database)

@@ -33,7 +33,9 @@ async function run(args: string[], env: NodeJS.ProcessEnv = {}, other: Partial<S
   await writeFile(script, setupScript({ ...facts, ...other }))
   const { status } = spawnSync('sh', [script, ...args], { env: { ...programs.env, ...env } })
   const calls = await programs.calls()
-  const changes = calls.flat().filter((word) => /^(create-|update-|zonefall-\w+\.yaml)/.test(word))
+  const changes = calls
+    .flat()
+    .filter((word) => /^(create-|delete-|update-|zonefall-\w+\.yaml)/.test(word))
   return { status, calls, changes, deploy: calls.find((words) => words[2] === 'deploy') }
 }
 
@@ -43,6 +45,11 @@ const CREATED = ['create-access-entry', 'create-service-linked-role']
 test.for<[string, Parameters<typeof run>, unknown[]]>([
   ['a new cluster', [[]], [ROLES, ...CREATED, RBAC, CONSENT, 'update-kubeconfig']],
   ['a cluster with a consent', [[], { HAS_ALL: '1' }], [ROLES, RBAC, 'update-kubeconfig']],
+  [
+    'a stack that was made again',
+    [['roles'], { HAS_ALL: '1', TIED_TO: 'AROABEFORE' }],
+    [ROLES, 'delete-access-entry', CREATED[0]],
+  ],
   ['the part consent', [['consent'], { HAS_ALL: '1' }], [CONSENT]],
   [
     'a context that exists',
@@ -81,6 +88,14 @@ test.for([
   const { deploy } = await run(args.split(' '))
   expect(deploy).toContain('zonefall-roles-shop-staging')
   expect(deploy?.slice(-2)).toEqual(['--parameter-overrides', parameter])
+})
+
+test('with credentials from variables, the context needs no other profile, and assumes the role', async () => {
+  const words = async (env: NodeJS.ProcessEnv) => (await run(['context'], env)).calls.flat()
+  const fromVariables = await words({ AWS_ACCESS_KEY_ID: 'key' })
+  expect(fromVariables).toEqual(expect.arrayContaining(['Environment', '--role-arn']))
+  expect(fromVariables).not.toContain('source_profile')
+  expect(await words({})).toContain('source_profile')
 })
 
 test('each name reaches its program as one word', async () => {

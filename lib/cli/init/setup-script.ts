@@ -11,6 +11,7 @@ interface Part {
   readonly lines: readonly string[]
 }
 
+const ROLE_ID_TAG = 'ZonefallRoleId'
 const GITHUB = 'token.actions.githubusercontent.com'
 
 /** The shell script with which an administrator applies the files of `init`. It can be repeated. */
@@ -129,11 +130,13 @@ function rolesPart({ role }: StepFacts, account: Account): Part {
     lines: [
       'check_account',
       'deploy_stack "$@"',
-      ...createIfMissing(
-        account,
-        `eks describe-access-entry ${entry}`,
-        `eks create-access-entry ${entry} --kubernetes-groups zonefall`,
-      ),
+      '# EKS ties an entry to the id of its role, and a role that was made again has another one.',
+      `id=$(${aws(account, sh`iam get-role --role-name ${role} --query Role.RoleId --output text`)})`,
+      `tied=$(${aws(account, `eks describe-access-entry ${entry} --query accessEntry.tags.${ROLE_ID_TAG} --output text`)} 2> /dev/null) || tied=`,
+      'if [ -z "$tied" ] || [ "$tied" != "$id" ]; then',
+      `  [ -z "$tied" ] || ${aws(account, `eks delete-access-entry ${entry}`)}`,
+      `  ${aws(account, `eks create-access-entry ${entry} --kubernetes-groups zonefall --tags "${ROLE_ID_TAG}=$id"`)}`,
+      'fi',
       ...createIfMissing(
         account,
         'iam get-role --role-name AWSServiceRoleForFIS',
@@ -146,18 +149,38 @@ function rolesPart({ role }: StepFacts, account: Account): Part {
 function contextPart({ context, role, kubeconfig }: StepFacts, account: Account): Part {
   const { region, clusterName, profile: source = 'default' } = account
   const profile = source === role ? `${role}-run` : role
+  const arn = iamArn(account, `role/${role}`)
+  const steps = (name: string, origin: string, more = ''): string[] => [
+    sh`aws configure set role_arn ${arn} --profile ${name}`,
+    `aws configure set ${origin}${option('--profile', name)}`,
+    // Without --user-alias, this would replace the user of the administrator's context.
+    sh`aws eks update-kubeconfig --region ${region} --name ${clusterName} --alias ${context} --user-alias ${context} --profile ${name}` +
+      more +
+      option('--kubeconfig', kubeconfig),
+  ]
+  const fromProfile = steps(profile, sh`source_profile ${source}`)
+  // The variables override the profile of the context's token command, so that must assume the role itself.
+  const fromVariables = steps(
+    `${role}-env`,
+    'credential_source Environment',
+    option('--role-arn', arn),
+  )
   return {
     name: 'context',
     comment: [
       'Creates a profile and a context on this machine that act as the role. Everybody who runs zonefall needs them.',
     ],
-    lines: [
-      sh`aws configure set role_arn ${iamArn(account, `role/${role}`)} --profile ${profile}`,
-      sh`aws configure set source_profile ${source} --profile ${profile}`,
-      // Without --user-alias, this would replace the user of the administrator's context.
-      sh`aws eks update-kubeconfig --region ${region} --name ${clusterName} --alias ${context} --user-alias ${context} --profile ${profile}` +
-        option('--kubeconfig', kubeconfig),
-    ],
+    lines:
+      account.profile === undefined
+        ? [
+            'if [ -n "${AWS_ACCESS_KEY_ID:-}" ]; then',
+            ...fromVariables.map((line) => `  ${line}`),
+            "  echo 'The context gets its credentials from AWS_ACCESS_KEY_ID and the other variables, so keep them set.'",
+            'else',
+            ...fromProfile.map((line) => `  ${line}`),
+            'fi',
+          ]
+        : fromProfile,
   }
 }
 

@@ -31,7 +31,7 @@ export function workflowFiles(where: true | 'eks' | 'lab', facts: WorkflowFacts)
       (line, name: string) =>
         values[name] === undefined
           ? line
-          : `  ${name}: ${stringify(values[name], { lineWidth: 0 })}`,
+          : `  ${name}: ${stringify(values[name], { lineWidth: 0, blockQuote: false, doubleQuotedAsJSON: true, ...(String(values[name]).includes('\n') && { defaultStringType: 'QUOTE_DOUBLE' }) })}`,
     ),
   }
 }
@@ -51,15 +51,20 @@ function variablesOf({
   const allowsBoth =
     !faults || (faults.includes('detach-volume') && faults.includes('terminate-instance'))
   return {
-    AWS_REGION: region,
-    CLUSTER: name,
-    CONTEXT: context,
-    ROLE: `arn:${partitionOfRegion(region)}:iam::${account}:role/${role}`,
-    ZONEFALL_NAMESPACE: namespace,
+    AWS_REGION: asText(region),
+    CLUSTER: asText(name),
+    CONTEXT: asText(context),
+    ROLE: `arn:${partitionOfRegion(region)}:iam::${account}:role/${asText(role)}`,
+    ZONEFALL_NAMESPACE: asText(namespace),
     BUDGET_USD: usd,
     TIME_LIMIT: timeLimit && duration(timeLimit) < LONGEST_RUN_MS ? timeLimit : undefined,
     REQUIRE: hasThreeFaults && allowsBoth ? 'ec2' : undefined,
   }
+}
+
+/** GitHub evaluates what follows `${{`, also in quotes. */
+function asText(name: string | undefined): string | undefined {
+  return name?.replaceAll('${{', () => "${{ '${{' }}")
 }
 
 function partitionOfRegion(region: string = ''): string {

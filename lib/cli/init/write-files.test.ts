@@ -10,8 +10,12 @@ import {
 } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { runInNewContext } from 'node:vm'
 import { afterEach, beforeEach, expect, test, vi } from 'vitest'
-import { configTemplate } from '../../runner/config/template.ts'
+import { parse } from 'yaml'
+import { consentManifest } from '../../runner/preflight/consent.ts'
+import { WORKFLOW_FILE, workflowFiles } from './workflow.ts'
+import { configTemplate, quote } from '../../runner/config/template.ts'
 import { initCommand } from '../commands/init.ts'
 import { INIT_FILES } from './steps.ts'
 import { type Force, writeFiles } from './write-files.ts'
@@ -96,6 +100,41 @@ test.for(Object.values(INIT_FILES))('an edited %s stops init until it is named',
   await forCluster('second', [name])
   expect([read(name), read(CONFIG)]).toEqual(['second', 'first and mine'])
 })
+
+const withConsent = (clusterUid: string, nodeGroups: string[], roles: string) =>
+  writeFiles(
+    {
+      [INIT_FILES.consent]: consentManifest({
+        clusterUid,
+        nodeGroups,
+        faults: ['cordon-zone'],
+        namespaces: [],
+      }),
+      [INIT_FILES.roles]: roles,
+    },
+    {},
+    false,
+  )
+
+test('the roles are renewed beside an edited consent for the same cluster', async () => {
+  await withConsent('one', ['a'], 'old')
+  appendFileSync(INIT_FILES.consent, '  evictions2: shop\n')
+  const edited = read(INIT_FILES.consent)
+  await expect(withConsent('other', ['a'], 'new')).rejects.toThrow('may have your edits')
+  expect(await withConsent('one', ['a', 'b'], 'new')).toEqual([INIT_FILES.roles])
+  expect([read(INIT_FILES.consent), read(INIT_FILES.roles)]).toEqual([edited, 'new'])
+  expect(console.log).toHaveBeenCalledWith(expect.stringContaining('allow: nodeGroups: b.'))
+})
+
+test.for(['a\nMARK: 1', 'a\r\n', 'it\'s \\" #', '${{ secrets.KEY }}', 'a\u2028b', 'null'])(
+  'the context %j stays text in the settings and the workflow',
+  (context) => {
+    expect(runInNewContext(quote(context))).toBe(context)
+    const facts = { settings: { context }, role: 'zonefall', hasThreeFaults: true }
+    const { env } = parse(workflowFiles('eks', facts)[WORKFLOW_FILE]!)
+    expect(env.CONTEXT).toBe(context.replace('${{', () => "${{ '${{' }}"))
+  },
+)
 
 test("a cluster's settings replace the blank ones of a plain init, and no others", async () => {
   await init('--workflow lab')

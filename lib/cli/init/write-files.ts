@@ -1,12 +1,19 @@
 import { existsSync } from 'node:fs'
 import { mkdir, readFile, writeFile } from 'node:fs/promises'
 import { dirname, resolve } from 'node:path'
+import { parseAllDocuments } from 'yaml'
+import { z } from 'zod'
+import { listedWords } from '../../base/std/name-list.ts'
 import { CONFIG_FILE, CONFIG_FILES } from '../../base/model/choices.ts'
 import { PreflightError } from '../../base/model/errors.ts'
 import { configTemplate } from '../../runner/config/template.ts'
 import { type FileState, recordWritten, stateOf } from '../generated-files.ts'
 import { INIT_FILES } from './steps.ts'
 import { shortConfig } from './project.ts'
+
+const consentSchema = z.object({
+  data: z.object({ clusterUid: z.string() }).catchall(z.string().catch('')),
+})
 
 /** Texts by the names of their files. */
 export type Files = Readonly<Record<string, string>>
@@ -22,7 +29,7 @@ export function isNamedBy(force: Force, name: string): boolean {
 /**
  * Writes the files of `init`, and says which it has written and which it has left.
  *
- * @param ofCluster the consent and the roles. They must fit each other, so all or none are written
+ * @param ofCluster the consent and the roles. All or none are written, but an edited consent for this cluster stays
  * @param ofProject files that are left as they are if they are in the way
  * @returns the names of the written files
  * @throws PreflightError before it has written anything, if a file of `ofCluster` is in the way
@@ -49,7 +56,11 @@ export async function writeFiles(
     const mayReplace = force !== false || (name in ofCluster && name !== INIT_FILES.consent)
     if (state !== 'absent' && !(state === 'unedited' && mayReplace)) staying.set(name, state)
   }
-  refuseInTheWay([...staying].filter(([name]) => name in ofCluster))
+  const consent = staying.get(INIT_FILES.consent)
+  const lacking = consent && consent !== 'unedited' ? await lacksOf(ofCluster) : undefined
+  refuseInTheWay(
+    [...staying].filter(([name]) => name in ofCluster && !(lacking && name === INIT_FILES.consent)),
+  )
 
   const written = Object.entries(all).filter(([name]) => !staying.has(name))
   for (const [name, text] of written) {
@@ -71,8 +82,27 @@ export async function writeFiles(
         : `${name} exists already and was not changed; --force ${name} replaces it.`,
     )
   }
+  if (lacking?.length)
+    console.log(
+      `A new consent would also have these, so add what you allow: ${lacking.join('; ')}.`,
+    )
   if (written.length > 0) console.log(`Wrote ${written.map(([name]) => name).join(', ')}.`)
   return written.map(([name]) => name)
+}
+
+/** The entries of the new consent that the file lacks; undefined unless both are for the same cluster. */
+async function lacksOf({ [INIT_FILES.consent]: text = '' }: Files): Promise<string[] | undefined> {
+  const [wanted, present] = [text, await readFile(INIT_FILES.consent, 'utf8')].map((one) =>
+    parseAllDocuments(one)
+      .flatMap((document) => consentSchema.safeParse(document.toJS()).data?.data ?? [])
+      .at(0),
+  )
+  if (!wanted || wanted['clusterUid'] !== present?.['clusterUid']) return undefined
+  const namesOf = (list = ''): string[] => listedWords(list).map(({ name }) => name)
+  return Object.entries(wanted).flatMap(([key, list]) => {
+    const names = namesOf(list).filter((name) => !namesOf(present?.[key]).includes(name))
+    return names.length === 0 ? [] : `${key}: ${names.join(', ')}`
+  })
 }
 
 /** The config file of a plain `init` has no setting, so nothing is lost if a cluster's replaces it. */

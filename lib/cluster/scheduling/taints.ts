@@ -19,6 +19,20 @@ export function lostNodeToleranceMs(pod: Pick<V1Pod, 'spec'>): number {
   return Math.min(...seconds) * 1000
 }
 
+/** Kubernetes, autoscalers, a node's drivers and zonefall set these for a while. They reserve a node for nobody. */
+const PASSING =
+  /^(node\.(cloudprovider\.)?kubernetes\.io|karpenter\.sh|zonefall\.io|aws-node-termination-handler|(startup|status|ignore)-taint\.cluster-autoscaler\.kubernetes\.io)\/|\/agent-not-ready$|^ToBeDeletedByClusterAutoscaler$|^eks\.amazonaws\.com\/nodegroup$/
+
+/** The taints that keep other pods off a node for good. */
+export function lastingTaints(node: V1Node): V1Taint[] {
+  return untolerated({}, node).filter(({ key }) => !PASSING.test(key))
+}
+
+/** As kubectl writes it: `team=qa:NoSchedule`. */
+export function taintText({ key, value, effect }: V1Taint): string {
+  return `${key}${value ? `=${value}` : ''}:${effect}`
+}
+
 /** The taints of a node that keep a pod off it. */
 export function untolerated(pod: Pick<V1Pod, 'spec'>, node: V1Node): V1Taint[] {
   return (node.spec?.taints ?? []).filter(

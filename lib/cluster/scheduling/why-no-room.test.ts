@@ -98,7 +98,7 @@ test('a selector that matches no node is for good, a taint and a cordon are not'
   const { template } = ring({}, 1, { nodeSelector: { disk: 'ssd' } }).spec
   const pod = { ...template, metadata: { name: 'ring-0' } }
   expect(whyNever(pod, three)).toBe(
-    'ring-0 has no node: its node selector and affinity match none of the 3.',
+    'ring-0 has no node: its node selector and affinity match none of the 3. None has the label disk=ssd.',
   )
   const closed = node('a', '4Gi', {
     taints: [{ key: 'x', effect: 'NoSchedule' }],

@@ -3,7 +3,9 @@ import { expectedReasons, IN_WORDS, type NodeReasons } from './expected-reasons.
 import { requestsOf } from './pod-requests.ts'
 import { groupByNode, roomOn, shortagesOf } from './room.ts'
 import type { Reason } from './scheduler-explanation.ts'
-import { isSelected, zoneOfNode } from '../kube/volume-affinity.ts'
+import { lastingTaints, taintText, untolerated } from './taints.ts'
+import { isSelected, meets, zoneOfNode } from '../kube/volume-affinity.ts'
+import { selectionOf } from '../manifests/transform/in-scope.ts'
 import { podNameOf } from '../manifests/workload/set-names.ts'
 
 /** A pod that no node can take. */
@@ -15,6 +17,8 @@ export interface NoRoom {
   readonly zones: readonly string[]
   /** Whether some node would take it if that node had more room. */
   readonly lacksOnlyRoom: boolean
+  /** The nodes that it selects, and that are closed to it by a lasting taint. */
+  readonly tainted: readonly V1Node[]
   /** Whether the pod can never run on these nodes, whatever else runs there. */
   readonly isForGood: boolean
 }
@@ -28,7 +32,7 @@ export interface NoRoom {
  * @param zoneOfVolumes the zone in which a pod's volumes will be made, if the scheduler doesn't choose it
  */
 export function whyNoRoom(
-  set: Pick<V1StatefulSet, 'metadata' | 'spec'>,
+  set: Pick<V1StatefulSet, 'kind' | 'metadata' | 'spec'>,
   nodes: readonly V1Node[],
   pods: readonly V1Pod[],
   zoneOfVolumes: (pod: string) => string | undefined = () => undefined,
@@ -37,7 +41,8 @@ export function whyNoRoom(
   const names = { statefulSet: set.metadata?.name ?? '', firstOrdinal: ordinals?.start ?? 0 }
   const placed = [...pods]
   return Array.from({ length: replicas }).flatMap((_, i) => {
-    const name = podNameOf(names, i)
+    const { kind = 'StatefulSet' } = set
+    const name = kind === 'StatefulSet' ? podNameOf(names, i) : `${kind} ${names.statefulSet}`
     const namespace = set.metadata?.namespace
     const labels = template?.metadata?.labels ?? {}
     const metadata = { name, labels, ...(namespace === undefined ? {} : { namespace }) }
@@ -66,7 +71,14 @@ export function whyNoRoom(
     const zones =
       zone === undefined ? [...new Set(full.flatMap((node) => zoneOfNode(node) ?? []))] : [zone]
     return [
-      { pod: name, text, zones, lacksOnlyRoom: full.length > 0, isForGood: never !== undefined },
+      {
+        pod: name,
+        text,
+        zones,
+        lacksOnlyRoom: full.length > 0,
+        tainted: near.filter((node) => barringTaints(pod, node).length > 0),
+        isForGood: never !== undefined,
+      },
     ]
   })
 }
@@ -82,7 +94,7 @@ export function whyNever(pod: V1Pod, nodes: readonly V1Node[]): string | undefin
   if (selected.length === 0) {
     return nodes.length === 0
       ? `${name} has no node, because there is none.`
-      : `${name} has no node: its node selector and affinity match none of the ${nodes.length}.`
+      : `${name} has no node: its node selector and affinity match none of the ${nodes.length}.${missingLabels(pod, nodes)}`
   }
   const mayFit = selected.some(
     (node) => node.status?.allocatable === undefined || shortagesOf(node, [], pod).length === 0,
@@ -99,14 +111,33 @@ export function whyNotNow(
   reasons: readonly NodeReasons[],
 ): string {
   const full = nodes.filter((node) => reasonsOn(reasons, node)[0] === 'insufficient-resources')
-  if (full.length > 0) return lacking(pod, full, pods, ' free')
+  const taints = new Set(nodes.flatMap((node) => barringTaints(pod, node)))
+  const closed =
+    taints.size === 0 ? '' : ` It doesn't tolerate the taint ${[...taints].join(' or ')}.`
+  if (full.length > 0) return lacking(pod, full, pods, ' free') + closed
   const counts = new Map<Reason, number>()
   for (const { admissible } of reasons) {
     const [first = 'unknown'] = admissible
     counts.set(first, (counts.get(first) ?? 0) + 1)
   }
   const why = [...counts].map(([reason, count]) => `${IN_WORDS[reason] ?? reason} (${count})`)
-  return `${pod.metadata?.name ?? ''} has no node. The nodes are ruled out by ${why.join(', ')}.`
+  return `${pod.metadata?.name ?? ''} has no node. The nodes are ruled out by ${why.join(', ')}.${closed}`
+}
+
+function barringTaints(pod: V1Pod, node: V1Node): string[] {
+  const lasting = { spec: { taints: isSelected(node, pod) ? lastingTaints(node) : [] } }
+  return untolerated(pod, lasting).map((taint) => taintText(taint))
+}
+
+/** A sentence about the labels that a pod selects and that no node has, or nothing. */
+function missingLabels(pod: V1Pod, nodes: readonly V1Node[]): string {
+  const unmet = selectionOf(pod)
+    .flat()
+    .filter((one) => !nodes.some(({ metadata }) => meets(metadata?.labels ?? {}, one)))
+    .map(({ key, operator, values = [] }) =>
+      operator === 'In' ? `${key}=${values.join(' or ')}` : [key, operator, ...values].join(' '),
+    )
+  return unmet.length === 0 ? '' : ` None has the label ${[...new Set(unmet)].join(', ')}.`
 }
 
 /**

@@ -5,6 +5,7 @@ import { ZONE_ID_LABEL, ZONE_LABEL } from '../kube/volume-affinity.ts'
 import { manifestsInScope } from '../manifests/transform/in-scope.ts'
 import { zonesOf } from './describe.ts'
 import { awaitsFirstNode, type Growth, growthOf } from './growth.ts'
+import { scopeOf } from './scope.ts'
 import { scopedZones } from './scope.ts'
 
 const nodes = ['b', 'd'].map((zone): V1Node => ({
@@ -71,7 +72,7 @@ test('pods tolerate the taints of a pool that may grow, also those of an operato
   ].map((object) => ({ object, origin: 'test' }))
   const scope = {
     label: { key: 'kubernetes.io/hostname', values: ['b'] },
-    growing: grow(POOL, POOL).growing,
+    ...scopeOf([], [], { nodeGroups: [], maxBlastRadius: 1, growing: grow(POOL, POOL).growing }),
   }
   expect(manifestsInScope(objects, scope).map(({ object }) => object)).toMatchObject([
     { spec: { tolerations: [...own, ...taints] } },

@@ -3,6 +3,7 @@ import { GROUP_TAG } from '../aws/auto-scaling.ts'
 import { HOSTNAME_LABEL, NODE_POOL_LABEL, nodePoolOf } from '../kube/autoscalers.ts'
 import { instanceIdOf } from '../kube/node-state.ts'
 import type { Scope, TargetDescription, Zone } from '../../base/model/target.ts'
+import { taintText, toleratesAll } from '../scheduling/taints.ts'
 import type { InstanceFact } from './read-instances.ts'
 
 /** Labels that name a node's group, set by EKS, eksctl, GKE and AKS. */
@@ -85,18 +86,26 @@ export function scopedZones(
 export function scopeOf(
   nodes: readonly V1Node[],
   zones: readonly Zone[],
-  { nodeGroups, maxBlastRadius, autoscalers = [], growing = [] }: Omit<Scope, 'label'>,
+  {
+    nodeGroups,
+    maxBlastRadius,
+    autoscalers = [],
+    growing = [],
+    tolerated: named = [],
+  }: Omit<Scope, 'label'>,
 ): Scope {
   const ours = nodesIn(nodes, zones)
-  const others = openOutsiders(nodes, zones)
+  const taints = [...named, ...growing.flatMap((group) => group.taints)]
+  const tolerated = [...new Map(taints.map((taint) => [taintText(taint), taint])).values()]
+  const others = openOutsiders(nodes, zones, tolerated)
   const isWhole = nodeGroups.includes('*') && others.length === 0
   const isPinned = autoscalers.length > 0 && ours.some((node) => nodePoolOf(node) !== undefined)
-  const named = labelsAmong(nodeGroups).map(({ key }) => key)
+  const ofLabels = labelsAmong(nodeGroups).map(({ key }) => key)
   const keys = isPinned
     ? [HOSTNAME_LABEL]
     : isWhole
       ? []
-      : [...named, ...GROUP_LABELS, NODE_POOL_LABEL]
+      : [...ofLabels, ...GROUP_LABELS, NODE_POOL_LABEL]
   const [label] = keys.flatMap((key) => {
     const valueOf = ({ metadata }: V1Node) => metadata?.labels?.[key]
     const values = new Set(ours.map(valueOf))
@@ -108,6 +117,7 @@ export function scopeOf(
     maxBlastRadius,
     ...(label === undefined ? {} : { label }),
     ...(autoscalers.length === 0 ? {} : { autoscalers }),
+    ...(tolerated.length === 0 ? {} : { tolerated }),
     ...(growing.length === 0 ? {} : { growing }),
   }
 }
@@ -117,13 +127,17 @@ export function nodesIn(nodes: readonly V1Node[], zones: readonly Zone[]): V1Nod
   return nodes.filter((node) => isIn(zones, node))
 }
 
-/** Nodes outside the scope that would accept a pod. */
-export function openOutsiders(nodes: readonly V1Node[], zones: readonly Zone[]): V1Node[] {
+/** Nodes outside the scope that would accept a pod of the run. */
+export function openOutsiders(
+  nodes: readonly V1Node[],
+  zones: readonly Zone[],
+  tolerated: Scope['tolerated'] = [],
+): V1Node[] {
   return nodes.filter(
     (node) =>
       !isIn(zones, node) &&
       node.spec?.unschedulable !== true &&
-      !(node.spec?.taints ?? []).some(({ effect }) => effect !== 'PreferNoSchedule'),
+      toleratesAll({ spec: { containers: [], tolerations: [...tolerated] } }, node),
   )
 }
 

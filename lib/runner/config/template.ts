@@ -184,5 +184,6 @@ export default defineConfig({
 }
 
 export function quote(text: string): string {
-  return `'${text.replaceAll(/['\\]/g, String.raw`\$&`)}'`
+  const escaped = JSON.stringify(text).slice(1, -1)
+  return `'${escaped.replaceAll(String.raw`\"`, '"').replaceAll("'", String.raw`\'`)}'`
 }

@@ -5,7 +5,7 @@ import type { Cluster } from '../../cluster/kube/client/cluster.ts'
 import { checkBeforeStart } from '../preflight/before-start.ts'
 import { runningOn } from '../preflight/for-run.ts'
 import { judgeManifests, judgeUncreatable } from '../preflight/judges/manifests.ts'
-import { judgeRoom } from '../preflight/judges/room.ts'
+import { clientPeakOf, judgeRoom } from '../preflight/judges/room.ts'
 import { missingFor } from '../preflight/secrets/find-secrets.ts'
 import { checkOwnApplications, checkRunningApplications } from './check-applications.ts'
 import type { PlannedRun } from './planned-run.ts'
@@ -76,7 +76,9 @@ export async function checkOnCluster(
     for (const setup of setups) obstacles.add(await missingFor(setup, cluster, target.namespace))
   }
   const withoutNode = [
-    ...(await unlessDeployed(() => judgeRoom(cluster, setups, target))),
+    ...(await unlessDeployed(() =>
+      judgeRoom(cluster, setups, target, clientPeakOf(options, target)),
+    )),
     ...(await unlessDeployed(() => judgeQuota(cluster, setups, target))),
   ]
   obstacles.refuse()

@@ -69,6 +69,7 @@ const LISTS = {
   nodeGroups: GROUPS,
   eraseDisksOf: GROUPS,
   freezeNodesOf: GROUPS,
+  tolerateTaintsOf: { ...GROUPS, hasWildcard: false },
   addNodesTo: {
     what: 'the name of a node group or NodePool',
     isValid: matches(String.raw`(?:karpenter/)?\w[-\w.]*`),

@@ -27,6 +27,8 @@ export interface Consent {
   readonly freezeNodesOf?: readonly string[]
   /** Node groups and NodePools in which a run may ask for nodes. There is no `*`. */
   readonly addNodesTo?: readonly string[]
+  /** Node groups and NodePools whose taints a run's pods tolerate. There is no `*`. */
+  readonly tolerateTaintsOf?: readonly string[]
   /** The running databases that may be tested, each as `NAMESPACE/NAME`. There is no `*`. */
   readonly databases?: readonly string[]
   /** The highest rate that each may get, as `NAMESPACE/NAME:RATE`. */
@@ -39,6 +41,8 @@ export interface Consent {
 export interface ConsentAdvice {
   /** Namespaces with pods on the nodes, which the consent doesn't allow. */
   readonly neighbours?: readonly string[]
+  /** Groups with taints, which the consent doesn't let a run tolerate. */
+  readonly reserved?: readonly string[]
   /** Why the instances must not be stopped. The consent then allows a freeze. */
   readonly freezesBecause?: string | undefined
 }
@@ -51,6 +55,8 @@ export function consentManifest({
   namespaces,
   databases = [],
   addNodesTo = [],
+  tolerateTaintsOf = [],
+  reserved = [],
   neighbours = [],
   freezesBecause,
 }: Omit<Consent, 'eraseDisksOf' | 'freezeNodesOf'> & ConsentAdvice): string {
@@ -82,12 +88,20 @@ ${[...namespaces, ...neighbours.map((name) => `# ${name}`)].map((line) => `    $
   # Nodes with pods of other namespaces are away for at most 4 minutes, so they get no long outage.
   evictions: |
 ${databases.map((name) => `    # ${name.split('/')[0]}`).join('\n')}
-${addNodesTo.length === 0 ? '' : growthEntry(addNodesTo)}${freezesBecause === undefined ? '' : freezeEntry(nodeGroups, freezesBecause)}${databases.length === 0 ? '' : databasesEntry(databases)}`
+${taintsEntry([...tolerateTaintsOf, ...reserved.map((name) => `# ${name}`)])}${addNodesTo.length === 0 ? '' : growthEntry(addNodesTo)}${freezesBecause === undefined ? '' : freezeEntry(nodeGroups, freezesBecause)}${databases.length === 0 ? '' : databasesEntry(databases)}`
 }
 
 const NEIGHBOURS_ADVICE = `  # Those after a # have pods there now, so outages and partitions are refused. If their owners
   # agree, remove the #.
 `
+
+function taintsEntry(lines: readonly string[]): string {
+  if (lines.length === 0) return ''
+  return `  # One a line: groups whose taints the pods of a run tolerate. A group after a # is left out.
+  tolerateTaintsOf: |
+${lines.map((line) => `    ${line}`).join('\n')}
+`
+}
 
 function growthEntry(groups: readonly string[]): string {
   return `  # One a line: groups in which a run may have the autoscaler add nodes for its pods, at your cost.
@@ -176,6 +190,9 @@ export function readConsent(
     namespaces: words('namespaces'),
     eraseDisksOf: words('eraseDisksOf'),
     ...(data['addNodesTo'] === undefined ? {} : { addNodesTo: words('addNodesTo') }),
+    ...(data['tolerateTaintsOf'] === undefined
+      ? {}
+      : { tolerateTaintsOf: words('tolerateTaintsOf') }),
     ...(data['databases'] === undefined ? {} : { databases: words('databases') }),
     ...(data['allowedRates'] === undefined ? {} : { allowedRates: words('allowedRates') }),
     ...(data['customFaults'] === undefined ? {} : { customFaults: words('customFaults') }),

@@ -1,4 +1,4 @@
-import type { V1Node, V1NodeSelectorRequirement } from '@kubernetes/client-node'
+import type { V1Node, V1NodeSelectorRequirement, V1Pod } from '@kubernetes/client-node'
 import { z } from 'zod'
 import type { Scope } from '../../../base/model/target.ts'
 import {
@@ -26,7 +26,7 @@ const affinitySchema = z.looseObject({
 
 const metadataSchema = z.looseObject({ annotations: z.looseObject({}).nullish() })
 
-type Placement = Pick<Scope, 'label' | 'autoscalers' | 'growing'>
+type Placement = Pick<Scope, 'label' | 'autoscalers' | 'growing' | 'tolerated'>
 
 /** A node must meet one of these lists to take pods of the run. Karpenter makes no such node. */
 function alternativesOf({ label, autoscalers, growing }: Placement): V1NodeSelectorRequirement[][] {
@@ -44,12 +44,29 @@ export function takesRunPods({ metadata }: V1Node, scope: Placement): boolean {
   return alternativesOf(scope).some((all) => all.every((one) => meets(metadata?.labels ?? {}, one)))
 }
 
-/** A pod's spec that also tolerates the taints of the NodePools in which the run may ask for nodes. */
+/** The alternatives that a pod accepts as a node's labels, without what ties it to the run's present nodes. */
+export function selectionOf({ spec }: V1Pod): V1NodeSelectorRequirement[][] {
+  const always = Object.entries(spec?.nodeSelector ?? {}).map(([key, value]) => ({
+    key,
+    operator: 'In',
+    values: [value],
+  }))
+  const required = spec?.affinity?.nodeAffinity?.requiredDuringSchedulingIgnoredDuringExecution
+  const terms = (required?.nodeSelectorTerms ?? [{}]).map((term) => term.matchExpressions ?? [])
+  const isJoined = ({ key }: V1NodeSelectorRequirement): boolean => key === JOINED_LABEL
+  // Each term with that label has a twin with the host names.
+  const untied = terms.filter((term) => term.some(isJoined))
+  return (untied.length > 0 ? untied : terms).map((term) => [
+    ...always,
+    ...term.filter((one) => !isJoined(one)),
+  ])
+}
+
+/** A pod's spec that also tolerates the taints that the consent allows. */
 export function tolerating<Spec extends object>(
   spec: Spec,
-  { growing = [] }: Placement = {},
+  { tolerated: taints = [] }: Placement = {},
 ): Spec {
-  const taints = growing.flatMap((group) => group.taints)
   const own: unknown = Reflect.get(spec, 'tolerations') ?? []
   return taints.length === 0 || !Array.isArray(own)
     ? spec
@@ -95,7 +112,7 @@ export function manifestsInScope(
   objects: readonly ManifestObject[],
   scope: Placement | undefined,
 ): readonly ManifestObject[] {
-  if (scope?.label === undefined && scope?.autoscalers === undefined) return objects
+  if ((scope?.label ?? scope?.autoscalers ?? scope?.tolerated) === undefined) return objects
   const annotated = (item: object, field: string): object => {
     const metadata = withoutScaleUp<unknown>(Reflect.get(item, field), scope)
     return metadata === undefined ? item : { ...item, [field]: metadata }
@@ -111,7 +128,7 @@ export function manifestsInScope(
     if (podMetadataField !== undefined) {
       const spec: { affinity?: object } = inScope(copy.spec ?? {}, scope)
       // Such an object has its tolerations beside its node affinity.
-      if (spec.affinity) spec.affinity = tolerating(spec.affinity, scope)
+      if (scope?.tolerated) spec.affinity = tolerating(spec.affinity ?? {}, scope)
       copy.spec = annotated(spec, podMetadataField)
     }
     return { object: copy, origin }

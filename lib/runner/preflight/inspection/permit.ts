@@ -1,6 +1,7 @@
 import type { Refusal } from '../../../base/model/refusal.ts'
 import type { TargetDescription } from '../../../base/model/target.ts'
 import { scopeOf } from '../../../cluster/targets/scope.ts'
+import { taintsOfGroups } from '../../../cluster/targets/tolerated.ts'
 import { reachesNodes } from '../../../faults/reach.ts'
 import { isRefusal } from '../consent.ts'
 import type { Request } from '../facts.ts'
@@ -77,6 +78,11 @@ export function permit(
       maxBlastRadius: rules.maxBlastRadius,
       autoscalers: reachesNodes(faults) || growing.length > 0 ? autoscalersOf(facts, account) : [],
       growing,
+      tolerated: taintsOfGroups(
+        isRefusal(consent) ? [] : (consent.tolerateTaintsOf ?? []),
+        nodes,
+        account?.instances,
+      ),
     }),
     outageFacts,
     unconsented: isRefusal(consent)

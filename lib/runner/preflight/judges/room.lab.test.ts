@@ -157,3 +157,36 @@ test('a full zone refuses the pod whose volume will be there, unless it can get 
   await core.deleteNamespacedPod(web)
   expect(await judgeWith()).toEqual([refusal.message])
 })
+
+test('a taint that the run may not tolerate refuses it, but one that will pass does not', async () => {
+  const taintAll = async (taints: unknown): Promise<void> => {
+    for (const name of ['node-a', 'node-b', 'node-c'])
+      await api.cluster.core.patchNode({ name, body: { spec: { taints } } }, MERGE_PATCH)
+  }
+  const qa = { key: 'team', value: 'qa', effect: 'NoSchedule' }
+  const scope = { nodeGroups: ['*'], maxBlastRadius: 10 }
+  const small = await ring('100Mi')
+  await taintAll([qa])
+  await expect(judge(small, { scope })).rejects.toMatchObject({
+    message: expect.stringContaining("It doesn't tolerate the taint team=qa:NoSchedule."),
+    hint: expect.stringContaining('name chaos under "tolerateTaintsOf"'),
+  })
+  expect(await judge(small, { scope: { ...scope, tolerated: [qa] } })).toEqual([])
+  await taintAll([{ ...qa, key: 'ebs.csi.aws.com/agent-not-ready' }])
+  expect(await judge(small, { scope })).toHaveLength(1)
+  await taintAll(null)
+})
+
+test("a Job's selector and a client's rate can refuse a run too", async () => {
+  const demo = join(dir, 'job.yaml')
+  const pod = { nodeSelector: { disk: 'ssd' }, containers: [{ name: 'c', image: 'db' }] }
+  const job = { apiVersion: 'batch/v1', kind: 'Job', metadata: { name: 'schema' } }
+  await writeFile(demo, JSON.stringify({ ...job, spec: { template: { spec: pod } } }))
+  await expect(judge({ demo })).rejects.toThrow(/Job schema has no node.*the label disk=ssd\./)
+  const target = { scope: { nodeGroups: ['*'], maxBlastRadius: 10 } }
+  const setups = await prepared({ scenarios, manifests: await ring('100Mi') })
+  expect(await judgeRoom(api.cluster, setups, target, 3000)).toEqual([])
+  await expect(judgeRoom(api.cluster, setups, target, 11_000)).rejects.toThrow(
+    'A client at this rate asks for 2.2 processors',
+  )
+})

@@ -1,4 +1,11 @@
-import type { V1StatefulSet, V1StorageClass } from '@kubernetes/client-node'
+import type {
+  V1Node,
+  V1ObjectMeta,
+  V1PodSpec,
+  V1PodTemplateSpec,
+  V1StatefulSet,
+  V1StorageClass,
+} from '@kubernetes/client-node'
 import { z } from 'zod'
 import { type Cluster, orAbsent, statusOf } from '../../../cluster/kube/client/cluster.ts'
 import type { ManifestObject } from '../../../cluster/manifests/manifest-object.ts'
@@ -14,11 +21,15 @@ import { EDIT_CONSENT } from '../../../base/model/safety-rules.ts'
 import { findStorageClass, isClass, storageClassOf } from '../../../cluster/kube/storage-class.ts'
 import { volumesAmong } from '../../../cluster/manifests/reserved-volume.ts'
 import { predictZone } from '../../../cluster/probes/volume-zone.ts'
+import type { RunOptions } from '../../../base/model/run-options.ts'
+import { readNodePools } from '../../../cluster/kube/node-pools.ts'
+import { inScope } from '../../../cluster/manifests/transform/in-scope.ts'
+import { lastingTaints } from '../../../cluster/scheduling/taints.ts'
+import { groupsOf } from '../../../cluster/targets/scope.ts'
+import { agentSpec } from '../../../traffic/agent/remote/agent-pod.ts'
+import { maySuit } from './may-grow.ts'
 
 const setSchema = z.custom<V1StatefulSet>((value) => typeof value === 'object' && value !== null)
-
-/** Kubernetes sets and removes these with a node's condition. */
-const PASSING_TAINT = /^node\.(cloudprovider\.)?kubernetes\.io\//
 
 /** The status that an autoscaler writes on a managed cluster, where its Deployment is hidden. */
 const AUTOSCALER_STATUS = { namespace: 'kube-system', name: 'cluster-autoscaler-status' }
@@ -26,6 +37,7 @@ const AUTOSCALER_STATUS = { namespace: 'kube-system', name: 'cluster-autoscaler-
 /**
  * Checks that the pods of the scenarios fit on the nodes in scope.
  *
+ * @param clientPeak see `clientPeakOf`
  * @returns the obstacles that may still go away, one sentence for each setup
  * @throws PreflightError if a pod has no node, and would not get one
  */
@@ -33,29 +45,44 @@ export async function judgeRoom(
   cluster: Cluster,
   setups: readonly Pick<PreparedSetup, 'name' | 'objects'>[],
   { scope }: Pick<TargetDescription, 'scope'> = {},
+  clientPeak?: number,
 ): Promise<string[]> {
   const [{ items: nodes }, { items: pods }] = await Promise.all([
     cluster.core.listNode(),
     cluster.core.listPodForAllNamespaces(),
   ])
-  const growing = scope?.growing?.flatMap(({ zones }) => zones) ?? []
-  const isUnserved = ({ zones }: NoRoom): boolean =>
-    !growing.some((zone) => zones.length === 0 || zones.includes(zone))
+  const growing = scope?.growing ?? []
+  const pools = growing.length > 0 ? await readNodePools(cluster) : []
   const notices: string[] = []
   const obstacles: Obstacle[] = []
   for (const { name: setup, objects } of setups) {
     const [missing, stuck]: [NoRoom[], NoRoom[]] = [[], []]
-    for (const set of setsOf(objects)) {
+    for (const set of [
+      ...setsOf(objects),
+      ...companionsOf(objects),
+      ...clientsOf(scope, clientPeak),
+    ]) {
+      const suited = growing.filter((group) =>
+        maySuit(group, set.spec?.template ?? {}, nodes, pools),
+      )
+      const isUnserved = ({ zones }: NoRoom): boolean =>
+        !suited.some(
+          (group) => zones.length === 0 || zones.some((zone) => group.zones.includes(zone)),
+        )
       const zoneOf = scope && (await volumeZonesOf(cluster, set, objects))
       const found = whyNoRoom(set, nodes, pods, zoneOf).filter(isUnserved)
       missing.push(...found)
       stuck.push(...found.filter(({ isForGood }) => isForGood))
-      if (scope && found.length > 0)
-        stuck.push(...whyStillFull(set, nodes, pods, zoneOf).filter(isUnserved))
+      if (found.length === 0) continue
+      const lasting = whyStillStuck(set, nodes, pods, zoneOf).filter(isUnserved)
+      // On the lab, other pods are those of the run.
+      stuck.push(...lasting.filter(({ lacksOnlyRoom }) => scope ?? !lacksOnlyRoom))
     }
     const [worst] = [...stuck, ...missing]
     if (!worst) continue
-    if (stuck.length > 0 && (scope?.autoscalers !== undefined || !(await mayGetNodes(cluster)))) {
+    // The new nodes of a group have its taints too.
+    const isFinal = scope?.autoscalers !== undefined || (scope && worst.tainted.length > 0)
+    if (stuck.length > 0 && (isFinal || !(await mayGetNodes(cluster)))) {
       obstacles.push({ text: `${setup}: ${worst.text}`, todo: remedyFor(worst, scope) })
     }
     const others = missing.length > 1 ? ` This affects ${missing.length} pods in total.` : ''
@@ -65,14 +92,44 @@ export async function judgeRoom(
   return notices
 }
 
-/** The pods that will lack room even when cordons, outages and other runs are over. */
-function whyStillFull(...[set, nodes, pods, zoneOf]: Parameters<typeof whyNoRoom>): NoRoom[] {
-  // Such a pod may push others out.
-  if (set.spec?.template.spec?.priorityClassName !== undefined) return []
-  const settled = nodes.map(({ metadata = {}, spec, status = {} }) => ({
-    metadata,
-    status,
-    spec: { taints: (spec?.taints ?? []).filter(({ key }) => !PASSING_TAINT.test(key)) },
+/** The most that one client has to send, if a database has a rate. That is when another one is lost. */
+export function clientPeakOf(
+  { rates = {} }: { readonly rates?: RunOptions['rates'] | undefined },
+  { zones }: Pick<TargetDescription, 'zones'>,
+): number | undefined {
+  const most = Math.max(...Object.values(rates))
+  return most > 0 ? most / Math.max(1, zones.length - 1) : undefined
+}
+
+function onePod(kind: string, metadata: V1ObjectMeta, template: V1PodTemplateSpec): V1StatefulSet {
+  return { kind, metadata, spec: { replicas: 1, selector: {}, serviceName: '', template } }
+}
+
+/** One pod of each Deployment and Job, in the form of a StatefulSet. */
+function companionsOf(objects: readonly ManifestObject[]): V1StatefulSet[] {
+  return objects.flatMap(({ object }) => {
+    const { kind = '', metadata = {}, spec } = setSchema.parse(object)
+    const isOff = spec?.replicas === 0 || Reflect.get(spec ?? {}, 'suspend') === true
+    const isCompanion = ['Deployment', 'Job'].includes(kind) && spec?.template?.spec && !isOff
+    return isCompanion ? onePod(kind, metadata, spec.template) : []
+  })
+}
+
+function clientsOf(scope: Scope | undefined, peak: number | undefined): V1StatefulSet[] {
+  if (!scope || peak === undefined) return []
+  const spec = inScope<V1PodSpec>(
+    { ...agentSpec(peak), tolerations: [{ operator: 'Exists' }] },
+    scope,
+  )
+  return [onePod('A client at', { name: 'this rate' }, { spec })]
+}
+
+/** The pods that will lack a node even when cordons, outages and other runs are over. */
+function whyStillStuck(...[set, nodes, pods, zoneOf]: Parameters<typeof whyNoRoom>): NoRoom[] {
+  const { priorityClassName, affinity } = set.spec?.template.spec ?? {}
+  const settled = nodes.map((node: Readonly<V1Node>) => ({
+    ...node,
+    spec: { taints: lastingTaints(node) },
   }))
   const staying = pods.filter(
     ({ metadata, spec }) =>
@@ -81,7 +138,10 @@ function whyStillFull(...[set, nodes, pods, zoneOf]: Parameters<typeof whyNoRoom
       !metadata?.ownerReferences?.some(({ kind }) => kind === 'Job') &&
       (spec?.priority ?? 0) >= 0,
   )
-  return whyNoRoom(set, settled, staying, zoneOf).filter(({ lacksOnlyRoom }) => lacksOnlyRoom)
+  // A pod with a priority may push others out. The pods that one wants beside it may be yet to come.
+  return whyNoRoom(set, settled, priorityClassName === undefined ? staying : [], zoneOf).filter(
+    ({ lacksOnlyRoom, tainted }) => lacksOnlyRoom || tainted.length > 0 || !affinity?.podAffinity,
+  )
 }
 
 /** A class with `Immediate` binding chooses a volume's zone before the scheduler looks for room. */
@@ -107,14 +167,22 @@ async function volumeZonesOf(
   return (pod) => predictZone(`${claim.metadata?.name}-${pod}`, view).zone
 }
 
-function remedyFor({ zones }: NoRoom, scope: Scope | undefined): string {
+function remedyFor({ zones, tainted, lacksOnlyRoom }: NoRoom, scope: Scope | undefined): string {
+  if (scope && tainted.length > 0) {
+    const groups = new Set(tainted.flatMap((node) => groupsOf(node).slice(0, 1)))
+    return `If these nodes are meant for the run, name ${[...groups].join(', ') || 'a label of theirs as KEY=VALUE'} under "tolerateTaintsOf": ${EDIT_CONSENT}. All nodes of such a group must have the taint.`
+  }
   if (!scope) {
     return 'Add such a node, or change the pods in the manifests. A lab that the run boots gets the nodes that they need.'
+  }
+  if (!lacksOnlyRoom && scope.growing) {
+    const groups = scope.growing.map(({ name }) => name).join(' or ')
+    return `A new node of ${groups} would not take it either. Change the pods in the manifests, or the labels and the instance types of the group.`
   }
   const where = zones.length === 0 ? '' : ` in ${zones.join(' or ')}`
   return scope.autoscalers
     ? `The run keeps ${scope.autoscalers.join(' and ')} from adding a node${where}. To allow one, name its group under "addNodesTo": ${EDIT_CONSENT}. A NodePool also needs the RBAC that init writes now. Or change the pods in the manifests.`
-    : `Add a node with that room${where} to the groups in scope, or change the pods in the manifests.`
+    : `Add such a node${where} to the groups in scope, or change the pods in the manifests.`
 }
 
 /** Whether the cluster may get new nodes for waiting pods. True if that can't be found out. */

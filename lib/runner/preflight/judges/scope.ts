@@ -113,7 +113,7 @@ export function judgeScope(
     ]
   }
   const outsiders = reachesNodes(faults)
-    ? openOutsiders(nodes, zones).filter((node) => takesRunPods(node, scope))
+    ? openOutsiders(nodes, zones, scope.tolerated).filter((node) => takesRunPods(node, scope))
     : []
   const hit = nodesHit(
     faults,

@@ -4,6 +4,7 @@ import { Cluster } from '../../../cluster/kube/client/cluster.ts'
 import { awaitsFirstNode } from '../../../cluster/targets/growth.ts'
 import type { StepEvent } from '../../../cluster/targets/target.ts'
 import { type ClearedTarget, runningOn, type Seen } from '../../preflight/for-run.ts'
+import { clientPeakOf } from '../../preflight/judges/room.ts'
 import { prepareSetups } from '../../preflight/prepare-setup.ts'
 import { setupsOf } from '../../project/setup-manifests.ts'
 import type { SuperviseOptions } from '../supervise-options.ts'
@@ -47,7 +48,8 @@ export async function withFirstNodes(
       cluster: snapshot,
     },
   )
-  const needs = needsOf(setups, target, (await snapshot.core.listNode()).items)
+  const { items: nodes } = await snapshot.core.listNode()
+  const needs = needsOf(setups, target, nodes, clientPeakOf(options, target))
   const unmet = await unmetNeeds(snapshot, target, needs)
   if (unmet.length === 0) return { ...cleared, needs }
 

@@ -1,7 +1,14 @@
-import type { V1Node, V1NodeSelectorRequirement, V1Pod } from '@kubernetes/client-node'
+import type {
+  V1Affinity,
+  V1Container,
+  V1Node,
+  V1Pod,
+  V1PodSpec,
+  V1ResourceRequirements,
+} from '@kubernetes/client-node'
 import { PLACEHOLDER_ROLE, ROLE_LABEL, RUN_LABEL } from '../../../base/model/run-label.ts'
-import type { GrowingGroup } from '../../../base/model/target.ts'
-import { JOINED_LABEL } from '../../../cluster/kube/autoscalers.ts'
+import type { Scope } from '../../../base/model/target.ts'
+import { HOSTNAME_LABEL } from '../../../cluster/kube/autoscalers.ts'
 import {
   isZoneOrIdKey,
   meets,
@@ -9,30 +16,93 @@ import {
   zoneOfNode,
 } from '../../../cluster/kube/volume-affinity.ts'
 import { ownPod, type PodRules, RESTRICTED } from '../../../cluster/manifests/own-pod.ts'
-import { tolerating } from '../../../cluster/manifests/transform/in-scope.ts'
+import { selectionOf, tolerating } from '../../../cluster/manifests/transform/in-scope.ts'
 import { requestsOf } from '../../../cluster/scheduling/pod-requests.ts'
 import { CANARY_IMAGE } from '../../../faults/canary.ts'
+import { agentSpec } from '../../../traffic/agent/remote/agent-pod.ts'
 
-/** Room for a pod in one zone. */
+/** Room in one zone for a pod, for the faults' pods on its node, and for a client. */
 export interface Need {
   readonly pod: V1Pod
   readonly zone: string
+  /** The most operations a second that the client may have to send. */
+  readonly peakPerSecond?: number | undefined
 }
 
-/** Room beside the pod for a client, and for the small pods of the faults. */
-const MARGIN = { cpu: 50, memory: 128 * 2 ** 20 }
+/** The label by which Kubernetes marks the pods of a Job. */
+export const JOB_LABEL = 'batch.kubernetes.io/job-name'
+
+/** A node may have a freeze, a witness and a Job's pod at once. */
+export const FAULT_PODS = 3
+const FAULT_POD = { cpu: '10m', memory: '32Mi' }
+
+type Requests = Record<string, string>
+
+/**
+ * What the placeholders of a need request.
+ *
+ * @param isLean leaves out the memory between the pod's request and its limit
+ */
+export function requestsFor(
+  { pod, peakPerSecond = 0 }: Need,
+  isLean = false,
+): Record<'main' | 'client' | 'fault', Requests> {
+  return {
+    main: quantitiesOf(isLean ? pod : atMemoryLimit(pod)),
+    client: quantitiesOf(atMemoryLimit({ spec: agentSpec(peakPerSecond) })),
+    fault: FAULT_POD,
+  }
+}
+
+/** On a node without that much memory, the kubelet would evict the pod before it reaches its limit. */
+function atMemoryLimit({ spec = { containers: [] } }: V1Pod): V1Pod {
+  const raised = <One extends Pick<V1Container, 'resources'>>(one: One): One => {
+    const resources: Readonly<V1ResourceRequirements> = one.resources ?? {}
+    const { requests, limits: { memory } = {} } = resources
+    if (memory === undefined) return one
+    return { ...one, resources: { ...resources, requests: { ...requests, memory } } }
+  }
+  const [containers = [], initContainers = []] = [spec.containers, spec.initContainers].map((all) =>
+    all?.map(raised),
+  )
+  return { spec: { ...raised<Readonly<V1PodSpec>>(spec), containers, initContainers } }
+}
+
+function quantitiesOf(pod: V1Pod): Requests {
+  const { cpu = 0, memory = 0, ...others } = Object.fromEntries(requestsOf(pod))
+  return {
+    ...Object.fromEntries(Object.entries(others).map(([name, amount]) => [name, `${amount}`])),
+    cpu: `${Math.max(1, cpu)}m`,
+    memory: `${Math.max(32, Math.ceil(memory / 2 ** 20))}Mi`,
+  }
+}
+
+/** The rule that puts a placeholder on the node of this Job's pod. */
+export function besideJob(name: string): V1Affinity {
+  const term = {
+    topologyKey: HOSTNAME_LABEL,
+    labelSelector: { matchLabels: { [JOB_LABEL]: name } },
+  }
+  return { podAffinity: { requiredDuringSchedulingIgnoredDuringExecution: [term] } }
+}
 
 /**
  * A pod that asks for the room of another one. It is the only kind of a run's pods for which an
- * autoscaler adds a node, and it accepts only nodes of these groups.
+ * autoscaler adds a node, and it accepts only nodes of the groups that may grow.
+ *
+ * @param neighbours its rules about other pods
  */
 export function placeholderPod(
   need: Need,
-  growing: readonly GrowingGroup[],
-  rules: PodRules,
+  requests: Requests,
+  neighbours: Readonly<V1Affinity> | undefined,
+  {
+    scope,
+    ...rules
+  }: PodRules & { readonly scope?: Pick<Scope, 'growing' | 'tolerated'> | undefined },
 ): V1Pod {
-  const { affinity, tolerations = [] } = need.pod.spec ?? {}
-  const nodeSelectorTerms = growing.flatMap(({ label: { key, value } }) =>
+  const { tolerations = [] } = need.pod.spec ?? {}
+  const nodeSelectorTerms = (scope?.growing ?? []).flatMap(({ label: { key, value } }) =>
     selectionOf(need.pod).map((own) => ({
       matchExpressions: [...own, { key, operator: 'In', values: [value] }],
     })),
@@ -45,15 +115,14 @@ export function placeholderPod(
       'cluster-autoscaler.kubernetes.io/safe-to-evict': 'false',
     },
   }
-  const requests = requestsFor(need.pod)
   const { cpu: _, ...limits } = requests
   const spec = {
     nodeSelector: { [ZONE_LABEL]: need.zone },
     affinity: {
       nodeAffinity: { requiredDuringSchedulingIgnoredDuringExecution: { nodeSelectorTerms } },
-      ...(affinity?.podAntiAffinity && { podAntiAffinity: affinity.podAntiAffinity }),
+      ...neighbours,
     },
-    ...tolerating({ tolerations }, { growing }),
+    ...tolerating({ tolerations }, scope),
     terminationGracePeriodSeconds: 0,
     automountServiceAccountToken: false,
     restartPolicy: 'Never',
@@ -71,34 +140,6 @@ export function placeholderPod(
   const { resources, ...ownPods } = rules.ownPods ?? {}
   if (resources?.limits?.['cpu'] !== undefined) Object.assign(limits, requests)
   return ownPod(metadata, spec, { ...rules, ownPods })
-}
-
-/** The requests of a pod's placeholder. */
-export function requestsFor(pod: V1Pod): Record<string, string> {
-  const { cpu = 0, memory = 0, ...others } = Object.fromEntries(requestsOf(pod))
-  return {
-    ...Object.fromEntries(Object.entries(others).map(([name, amount]) => [name, `${amount}`])),
-    cpu: `${cpu + MARGIN.cpu}m`,
-    memory: `${Math.ceil((memory + MARGIN.memory) / 2 ** 20)}Mi`,
-  }
-}
-
-/** The alternatives that a pod accepts as a node's labels, without what ties it to the run's present nodes. */
-export function selectionOf({ spec }: V1Pod): V1NodeSelectorRequirement[][] {
-  const always = Object.entries(spec?.nodeSelector ?? {}).map(([key, value]) => ({
-    key,
-    operator: 'In',
-    values: [value],
-  }))
-  const required = spec?.affinity?.nodeAffinity?.requiredDuringSchedulingIgnoredDuringExecution
-  const terms = (required?.nodeSelectorTerms ?? [{}]).map((term) => term.matchExpressions ?? [])
-  const isJoined = ({ key }: V1NodeSelectorRequirement): boolean => key === JOINED_LABEL
-  // Each term with that label has a twin with the host names.
-  const untied = terms.filter((term) => term.some(isJoined))
-  return (untied.length > 0 ? untied : terms).map((term) => [
-    ...always,
-    ...term.filter((one) => !isJoined(one)),
-  ])
 }
 
 /** Whether a pod's own node selection allows a zone. A zone's nodes tell its other names. */

@@ -3,6 +3,7 @@ import { PLACEHOLDER_PREFIX } from '../../../base/model/run-label.ts'
 import { budgetMs } from '../../../base/std/budgets.ts'
 import { randomLetters } from '../../../base/std/ids.ts'
 import { type Cluster, orAbsent } from '../../../cluster/kube/client/cluster.ts'
+import { JOB_LABEL } from './placeholder-pod.ts'
 
 /** The reasons of the events by which Karpenter and Cluster Autoscaler announce a node. */
 const PROMISES = new Set(['Nominated', 'TriggeredScaleUp'])
@@ -12,8 +13,8 @@ const PROMISES = new Set(['Nominated', 'TriggeredScaleUp'])
  * So it needs no journal, and a run that dies leaves no node running for it.
  */
 export class Placeholder implements AsyncDisposable {
+  readonly name = PLACEHOLDER_PREFIX + randomLetters(6)
   readonly #cluster: Cluster
-  readonly #name = PLACEHOLDER_PREFIX + randomLetters(6)
   readonly #namespace: string
 
   constructor(cluster: Cluster, namespace: string) {
@@ -21,12 +22,13 @@ export class Placeholder implements AsyncDisposable {
     this.#namespace = namespace
   }
 
-  async create({ metadata = {}, spec = { containers: [] } }: V1Pod): Promise<void> {
+  async create({ metadata = {}, spec = { containers: [] } }: V1Pod, count = 1): Promise<void> {
     await this.#cluster.objects.create<V1Job>({
       ...this.#job,
       metadata: { ...this.#job.metadata, labels: { ...metadata.labels } },
       spec: {
         activeDeadlineSeconds: Math.ceil((1.5 * budgetMs('nodeReplaced')) / 1000),
+        parallelism: count,
         ttlSecondsAfterFinished: 0,
         template: { metadata, spec },
       },
@@ -37,7 +39,7 @@ export class Placeholder implements AsyncDisposable {
   async node(): Promise<string | undefined> {
     const { items } = await this.#cluster.core.listNamespacedPod({
       namespace: this.#namespace,
-      labelSelector: `batch.kubernetes.io/job-name=${this.#name}`,
+      labelSelector: `${JOB_LABEL}=${this.name}`,
       fieldSelector: 'status.phase!=Failed',
     })
     return items.find(({ metadata }) => !metadata?.deletionTimestamp)?.spec?.nodeName
@@ -46,7 +48,7 @@ export class Placeholder implements AsyncDisposable {
   /** Why the pod was not admitted, or why no autoscaler adds a node for it, if one has said so. */
   async refusal(): Promise<string | undefined> {
     const { items } = await this.#cluster.core.listNamespacedEvent({ namespace: this.#namespace })
-    const own = items.filter(({ involvedObject }) => involvedObject.name?.startsWith(this.#name))
+    const own = items.filter(({ involvedObject }) => involvedObject.name?.startsWith(this.name))
     if (own.some(({ reason = '' }) => PROMISES.has(reason))) return undefined
     const hasPod = own.some(({ involvedObject }) => involvedObject.kind === 'Pod')
     return own.findLast((event) => (hasPod ? isRefusal(event) : event.reason === 'FailedCreate'))
@@ -60,7 +62,7 @@ export class Placeholder implements AsyncDisposable {
   }
 
   get #job(): { apiVersion: string; kind: string; metadata: { name: string; namespace: string } } {
-    const metadata = { name: this.#name, namespace: this.#namespace }
+    const metadata = { name: this.name, namespace: this.#namespace }
     return { apiVersion: 'batch/v1', kind: 'Job', metadata }
   }
 }

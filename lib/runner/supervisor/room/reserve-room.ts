@@ -1,40 +1,31 @@
 import type { V1Node, V1Pod } from '@kubernetes/client-node'
 import { PreflightError } from '../../../base/model/errors.ts'
 import { CONSENT } from '../../../base/model/safety-rules.ts'
-import { AUTO_NAMESPACE, type TargetDescription } from '../../../base/model/target.ts'
+import { AUTO_NAMESPACE } from '../../../base/model/target.ts'
 import { budgetMs } from '../../../base/std/budgets.ts'
 import { inTime, poll } from '../../../base/std/poll.ts'
 import { type Cluster, orAbsent } from '../../../cluster/kube/client/cluster.ts'
 import { isSelected } from '../../../cluster/kube/volume-affinity.ts'
-import { tolerating } from '../../../cluster/manifests/transform/in-scope.ts'
-import { requestsOf } from '../../../cluster/scheduling/pod-requests.ts'
-import { shortagesOf } from '../../../cluster/scheduling/room.ts'
+import { selectionOf, tolerating } from '../../../cluster/manifests/transform/in-scope.ts'
+import { amountOf } from '../../../cluster/scheduling/pod-requests.ts'
+import { roomOn } from '../../../cluster/scheduling/room.ts'
 import { toleratesAll } from '../../../cluster/scheduling/taints.ts'
 import { nodesIn } from '../../../cluster/targets/scope.ts'
 import { setsOf } from '../../preflight/judges/room.ts'
 import type { PreparedSetup } from '../../preflight/prepare-setup.ts'
-import {
-  allowsZone,
-  type Need,
-  placeholderPod,
-  requestsFor,
-  selectionOf,
-} from './placeholder-pod.ts'
-import { Placeholder } from './placeholder.ts'
+import { allowsZone, FAULT_PODS, type Need, requestsFor } from './placeholder-pod.ts'
+import { Reservation, type RoomTarget } from './reservation.ts'
 import { isMemberOf, nodePoolOf } from '../../../cluster/kube/autoscalers.ts'
-
-export type RoomTarget = Pick<
-  TargetDescription,
-  'namespace' | 'zones' | 'scope' | 'pulls' | 'ownPods'
->
 
 /** What a run needs in each zone that may grow: room for its largest pod on each kind of node. */
 export function needsOf(
   setups: readonly Pick<PreparedSetup, 'adapted'>[],
   { scope }: RoomTarget,
   nodes: readonly V1Node[],
+  peakPerSecond?: number,
 ): Need[] {
-  const memoryOf = (pod: V1Pod): number => requestsOf(pod).get('memory') ?? 0
+  const memoryOf = (pod: V1Pod): number =>
+    amountOf('memory', requestsFor({ pod, zone: '' }).main['memory'])
   const pods = setups
     .flatMap(({ adapted }) => setsOf(adapted))
     .flatMap(({ metadata = {}, spec }) =>
@@ -44,8 +35,12 @@ export function needsOf(
   const largest = [...new Map(pods.map((pod) => [JSON.stringify(selectionOf(pod)), pod])).values()]
   return [...new Set(scope?.growing?.flatMap(({ zones }) => zones))].flatMap(
     (zone): Need | Need[] => {
-      const here = largest.map((pod) => ({ pod, zone })).filter((need) => allowsZone(need, nodes))
-      return here.length > 0 ? here : { pod: { metadata: { name: 'the clients' } }, zone }
+      const here = largest
+        .map((pod) => ({ pod, zone, peakPerSecond }))
+        .filter((need) => allowsZone(need, nodes))
+      return here.length > 0
+        ? here
+        : { pod: { metadata: { name: 'the clients' } }, zone, peakPerSecond }
     },
   )
 }
@@ -63,14 +58,20 @@ export async function unmetNeeds(
   const mayVanish = (node: V1Node): boolean =>
     nodePoolOf(node) !== undefined &&
     (scope?.growing ?? []).some((group) => isMemberOf(group, node))
-  return needs.filter(({ pod, zone }) => {
-    const sized = { containers: [{ name: 'all', resources: { requests: requestsFor(pod) } }] }
-    const tolerant = tolerating({ ...sized, tolerations: pod.spec?.tolerations ?? [] }, scope)
+  return needs.filter((need) => {
+    const { pod, zone } = need
+    const { main, client, fault } = requestsFor(need)
+    const containers = [main, client, ...Array.from({ length: FAULT_PODS }, () => fault)].map(
+      (requests) => ({ name: 'any', resources: { requests } }),
+    )
+    const tolerant = tolerating({ containers, tolerations: pod.spec?.tolerations ?? [] }, scope)
     const fits = (node: V1Node): boolean =>
       !mayVanish(node) &&
       isSelected(node, pod) &&
       toleratesAll({ spec: tolerant }, node) &&
-      shortagesOf(node, pods.items, { spec: sized }).length === 0
+      roomOn(node, pods.items, { spec: { containers } }).every(
+        ({ resource, asked, free }) => (resource === 'pods' ? containers.length : asked) <= free,
+      )
     return !nodesIn(
       nodes.items,
       zones.filter(({ name }) => name === zone),
@@ -92,17 +93,17 @@ export async function reserveRoom(
 ): Promise<void> {
   const growing = target.scope?.growing ?? []
   const namespace = await namespaceOfPlaceholders(cluster, target)
-  const asked = needs.map((need) => [need, held.use(new Placeholder(cluster, namespace))] as const)
-  for (const [need, placeholder] of asked) {
-    await placeholder.create(placeholderPod(need, growing, target))
-  }
-  for (const [{ pod, zone }, placeholder] of asked) {
-    const why = await whyNoNode(placeholder, zone, signal)
+  const asked = needs.map(
+    (need) => [need, held.use(new Reservation(cluster, namespace, target, need))] as const,
+  )
+  for (const [, reservation] of asked) await reservation.ask()
+  for (const [{ pod, zone }, reservation] of asked) {
+    const why = await whyNoNode(reservation, zone, signal)
     if (why === undefined) continue
-    const { cpu, memory } = requestsFor(pod)
+    const { cpu, memory } = reservation.requests
     const groups = growing.filter(({ zones }) => zones.includes(zone)).map(({ name }) => name)
     throw new PreflightError(
-      `The run gets no node in ${zone} for ${pod.metadata?.name}, which needs ${cpu} of CPU and ${memory} of memory there: ${why.replace(/\.$/, '')}.`,
+      `The run gets no node in ${zone} for ${pod.metadata?.name}, which needs ${cpu} of CPU and ${memory} of memory there, beside a client: ${why.replace(/\.$/, '')}.`,
       {
         hint: `Let ${groups.join(' or ')} launch such a node in ${zone}: check the limits, zones and instance types. Or change the requests and the node selector of the pods.`,
       },
@@ -120,11 +121,10 @@ export async function namespaceOfPlaceholders(
 }
 
 async function whyNoNode(
-  placeholder: Placeholder,
+  reservation: Reservation,
   zone: string,
   signal: AbortSignal | undefined,
 ): Promise<string | undefined> {
-  const patientUntilMs = performance.now() + budgetMs('autoscalerDecides')
   const wait = {
     what: `a node in ${zone}`,
     budget: 'nodeReplaced',
@@ -133,8 +133,8 @@ async function whyNoNode(
   } as const
   const answer = await inTime(
     poll<{ readonly why?: string }>(wait, async () => {
-      if ((await placeholder.node()) !== undefined) return { done: true, value: {} }
-      const why = performance.now() > patientUntilMs ? await placeholder.refusal() : undefined
+      if (await reservation.nodes()) return { done: true, value: {} }
+      const why = await reservation.refusal()
       return why === undefined ? { done: false, seen: 'none' } : { done: true, value: { why } }
     }),
   )

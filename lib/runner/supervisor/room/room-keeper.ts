@@ -11,9 +11,9 @@ import { zoneOfNode } from '../../../cluster/kube/volume-affinity.ts'
 import { takesRunPods } from '../../../cluster/manifests/transform/in-scope.ts'
 import { UNSCHEDULABLE_TAINT, untolerated } from '../../../cluster/scheduling/taints.ts'
 import { admitNode, type Holder } from '../../undo/hold-nodes.ts'
-import { type Need, placeholderPod } from './placeholder-pod.ts'
-import { Placeholder } from './placeholder.ts'
-import { namespaceOfPlaceholders, type RoomTarget } from './reserve-room.ts'
+import type { Need } from './placeholder-pod.ts'
+import { Reservation, type RoomTarget } from './reservation.ts'
+import { namespaceOfPlaceholders } from './reserve-room.ts'
 import { needsOfWaitingPods } from './waiting-pods.ts'
 import { WatchedLists } from '../../../cluster/kube/watch/watched-lists.ts'
 
@@ -30,13 +30,14 @@ interface KeptRun extends Holder {
 /**
  * Gets a node during a run when one of its pods has no room, or a zone has lost its last node. A
  * zone gets none while one of its nodes is cordoned, tainted or lost, because that would end the fault.
+ * A node counts as gone as soon as it is being deleted, because Karpenter would replace it then.
  */
 export class RoomKeeper implements AsyncDisposable {
   readonly #run: KeptRun
   readonly #firstNeeds: readonly Need[]
   readonly #lists: WatchedLists
   /** By zone. */
-  readonly #asked = new Map<string, { readonly placeholder: Placeholder; readonly atMs: number }>()
+  readonly #asked = new Map<string, { readonly reservation: Reservation; readonly atMs: number }>()
   /** By the UID of the pod. */
   readonly #tries = new Map<string | undefined, number>()
   readonly #over = new AbortController()
@@ -70,16 +71,18 @@ export class RoomKeeper implements AsyncDisposable {
     this.#growing ??= (target.scope?.growing ?? []).filter((group) =>
       ours.some((node) => isMemberOf(group, node)),
     )
-    const closed = this.#closedZones(ours)
+    const staying = ours.filter(({ metadata }) => !metadata?.deletionTimestamp)
+    const closed = this.#closedZones(staying)
     const open = this.#growing.flatMap(({ zones }) => zones).filter((zone) => !closed.has(zone))
+    const { peakPerSecond } = this.#firstNeeds[0] ?? {}
     const needs = [
+      ...this.#firstNeeds.filter(({ zone }) => !staying.some((node) => zoneOfNode(node) === zone)),
       ...(await needsOfWaitingPods(seen, id, open)),
-      ...this.#firstNeeds.filter(({ zone }) => !ours.some((node) => zoneOfNode(node) === zone)),
     ]
     for (const { name: zone } of target.zones) {
       const here = needs.filter((need) => need.zone === zone && open.includes(zone))
       if (this.#asked.has(zone)) await this.#follow(zone, all, here.length > 0)
-      else await this.#ask(here, this.#growing)
+      else await this.#ask(here, this.#growing, peakPerSecond)
     }
   }
 
@@ -112,7 +115,11 @@ export class RoomKeeper implements AsyncDisposable {
     return closed
   }
 
-  async #ask(needs: readonly Need[], growing: readonly GrowingGroup[]): Promise<void> {
+  async #ask(
+    needs: readonly Need[],
+    growing: readonly GrowingGroup[],
+    peakPerSecond: number | undefined,
+  ): Promise<void> {
     const { cluster, target } = this.#run
     const triesOf = ({ pod }: Need): number => this.#tries.get(pod.metadata?.uid) ?? 0
     const need = needs.find((one) => triesOf(one) < TRIES_PER_POD)
@@ -120,31 +127,38 @@ export class RoomKeeper implements AsyncDisposable {
     // A rule against other pods counts only those of its own namespace.
     const { uid, name, namespace = '' } = need.pod.metadata ?? {}
     const home = uid === undefined ? await namespaceOfPlaceholders(cluster, target) : namespace
-    const placeholder = new Placeholder(cluster, home)
-    await placeholder.create(placeholderPod(need, growing, target))
-    this.#asked.set(need.zone, { placeholder, atMs: performance.now() })
-    if (uid !== undefined) this.#tries.set(uid, triesOf(need) + 1)
+    const allowed = { ...target, ...(target.scope && { scope: { ...target.scope, growing } }) }
+    const reservation = new Reservation(cluster, home, allowed, { ...need, peakPerSecond })
+    this.#asked.set(need.zone, { reservation, atMs: performance.now() })
+    await reservation.ask().catch(async (error: unknown) => {
+      await this.#withdraw(need.zone)
+      throw error
+    })
+    // A pod that has a node stays on it, so one try is all that it needs.
+    if (uid !== undefined)
+      this.#tries.set(uid, need.pod.spec?.nodeName ? Infinity : triesOf(need) + 1)
     this.#tell(`The run asks for a node in ${need.zone} for ${name}.`)
   }
 
   async #follow(zone: string, nodes: readonly V1Node[], isNeeded: boolean): Promise<void> {
-    const { placeholder, atMs = 0 } = this.#asked.get(zone) ?? {}
-    const waitedMs = performance.now() - atMs
-    if (!isNeeded || waitedMs > budgetMs('nodeReplaced')) return this.#withdraw(zone)
-    const name = await placeholder?.node()
-    const node = nodes.find(({ metadata }) => metadata?.name === name)
-    if (node) {
-      if (await admitNode(this.#run, node))
-        this.#tell(`The run has got the node ${name} in ${zone}.`)
+    const { reservation, atMs = 0 } = this.#asked.get(zone) ?? {}
+    if (!isNeeded || performance.now() - atMs > budgetMs('nodeReplaced'))
+      return this.#withdraw(zone)
+    const names = await reservation?.nodes()
+    const got = nodes.filter(({ metadata }) => names?.includes(metadata?.name ?? ''))
+    if (got.length === names?.length) {
+      for (const node of got)
+        if (await admitNode(this.#run, node))
+          this.#tell(`The run has got the node ${node.metadata?.name} in ${zone}.`)
       await this.#withdraw(zone)
-    } else if (waitedMs > budgetMs('autoscalerDecides')) {
-      const why = await placeholder?.refusal()
+    } else {
+      const why = await reservation?.refusal()
       if (why !== undefined) this.#tell(`The run gets no node in ${zone} yet: ${why}`)
     }
   }
 
   async #withdraw(zone: string): Promise<void> {
-    await this.#asked.get(zone)?.placeholder[Symbol.asyncDispose]()
+    await this.#asked.get(zone)?.reservation[Symbol.asyncDispose]()
     this.#asked.delete(zone)
   }
 

@@ -8,7 +8,8 @@ import { allowsZone, type Need } from './placeholder-pod.ts'
 
 /**
  * The pods of a run's manifests that no node can take, each with the zone where it needs one. That
- * is the zone of its volume, or else the one with the fewest pods of its workload.
+ * is the zone of its volume, or else the one with the fewest pods of its workload. A pod on a node that is
+ * being deleted needs one in that node's zone.
  *
  * @param open the zones that may get a node
  */
@@ -21,7 +22,16 @@ export async function needsOfWaitingPods(
   const { items: own } = await seen.core.listPodForAllNamespaces({ labelSelector })
   const { items: nodes } = await seen.core.listNode()
   const zoneOf = new Map(nodes.map((node) => [node.metadata?.name, zoneOfNode(node)]))
-  const needs: Need[] = []
+  const needs = nodes
+    .filter(({ metadata }) => metadata?.deletionTimestamp)
+    .flatMap((node): Need[] =>
+      own
+        .filter(
+          ({ spec, status }) =>
+            spec?.nodeName === node.metadata?.name && status?.phase === 'Running',
+        )
+        .map((pod) => ({ pod, zone: zoneOfNode(node) ?? '' })),
+    )
   for (const pod of own.filter((one) => isUnschedulable(one))) {
     const volumes = await volumesOf(seen, pod)
     const bound = volumes.flatMap((volume) => zonesOfVolume(volume))

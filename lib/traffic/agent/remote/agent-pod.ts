@@ -3,6 +3,7 @@ import type {
   V1Node,
   V1NodeSelectorRequirement,
   V1Pod,
+  V1PodSpec,
   V1PreferredSchedulingTerm,
 } from '@kubernetes/client-node'
 import { AGENT_ROLE, ROLE_LABEL } from '../../../base/model/run-label.ts'
@@ -27,6 +28,7 @@ const UNPACK =
 /** Node would choose the size of its heap by the machine, in some kinds of cgroups. */
 export const NODE_OPTIONS = ['--max-old-space-size=160', '--max-semi-space-size=8'] as const
 
+const MEMORY_LIMIT = '256Mi'
 /** Up to this rate, an agent fits into the gaps of a full node. */
 const LIGHT_PER_SECOND = 100
 /** With room for a slower core than that of tools/bench/README.md. */
@@ -41,6 +43,13 @@ function needsOf(perSecond: number): Record<'cpu' | 'memory' | 'disk', string> {
     memory: perSecond > LIGHT_PER_SECOND ? '192Mi' : '64Mi',
     disk: `${Math.max(512, Math.ceil(spoolMib))}Mi`,
   }
+}
+
+/** The pod of an agent at this rate, as far as the scheduler looks at its size. */
+export function agentSpec(perSecond: number): Readonly<V1PodSpec> {
+  const { disk: _, ...requests } = needsOf(perSecond)
+  const resources = { requests, limits: { memory: MEMORY_LIMIT } }
+  return { containers: [{ name: AGENT_CONTAINER, resources }] }
 }
 
 /** Where the agent runs and what its objects are called. */
@@ -131,7 +140,7 @@ export function agentPod(place: AgentPlace): V1Pod {
           ports: [{ name: 'control', containerPort: AGENT_PORT }],
           resources: {
             requests,
-            limits: { memory: '256Mi' },
+            limits: { memory: MEMORY_LIMIT },
           },
           securityContext: {
             allowPrivilegeEscalation: false,

@@ -1,0 +1,46 @@
+import { expect, test } from 'vitest'
+import { manifestsInScope } from '../manifests/transform/in-scope.ts'
+import { scopeOf } from './scope.ts'
+import { taintsOfGroups } from './tolerated.ts'
+
+const GROUP = 'eks.amazonaws.com/nodegroup'
+const qa = { key: 'team', value: 'qa', effect: 'NoSchedule' }
+const node = (name: string, group: string, ...taints: (typeof qa)[]) => ({
+  metadata: { name, labels: { [GROUP]: group } },
+  spec: { taints },
+})
+const named = (key: string) => ({ ...qa, key })
+
+test('only the lasting taints that a whole named group has are tolerated', () => {
+  const passing = [
+    'node.kubernetes.io/unschedulable',
+    'karpenter.sh/disrupted',
+    'ebs.csi.aws.com/agent-not-ready',
+  ].map(named)
+  const nodes = [
+    node('a', 'chaos', qa, named('broken'), ...passing),
+    node('b', 'chaos', qa, ...passing),
+    node('c', 'gpu', named('gpu')),
+  ]
+  expect(taintsOfGroups(['chaos', 'absent'], nodes)).toEqual([qa])
+  expect(taintsOfGroups([], nodes)).toEqual([])
+})
+
+test('a tolerated taint no longer keeps the pods off nodes outside the scope, so a label must', () => {
+  const nodes = [node('a', 'chaos', qa), node('b', 'other', qa)]
+  const zones = [{ name: 'z', nodes: [{ name: 'a' }] }]
+  const whole = { nodeGroups: ['*'], maxBlastRadius: 1 }
+  expect(scopeOf(nodes, zones, whole).label).toBeUndefined()
+  expect(scopeOf(nodes, zones, { ...whole, tolerated: [qa] }).label?.values).toEqual(['chaos'])
+})
+
+test('pods and the clusters of an operator get the tolerations, also without any label', () => {
+  const objects = [
+    { apiVersion: 'v1', kind: 'Pod', metadata: { name: 'a' }, spec: { containers: [] } },
+    { apiVersion: 'postgresql.cnpg.io/v1', kind: 'Cluster', metadata: { name: 'a' }, spec: {} },
+  ].map((object) => ({ object, origin: 'test' }))
+  expect(manifestsInScope(objects, { tolerated: [qa] })).toMatchObject([
+    { object: { spec: { tolerations: [qa] } } },
+    { object: { spec: { affinity: { tolerations: [qa] } } } },
+  ])
+})
