@@ -50,3 +50,22 @@ test('a stand-in keeps what decides the start, and has nothing that could reach 
     terminationGracePeriodSeconds: 1,
   })
 })
+
+test('only a sidecar of a stand-in may restart', () => {
+  const restarting = {
+    image: 'db',
+    restartPolicy: 'Always',
+    resizePolicy: [{ resourceName: 'memory', restartPolicy: 'RestartContainer' }],
+    restartPolicyRules: [{ action: 'Restart', exitCodes: { operator: 'In', values: [42] } }],
+  }
+  const pod = {
+    spec: {
+      initContainers: [{ name: 'a', ...restarting }],
+      containers: [{ name: 'b', ...restarting }],
+    },
+  }
+  const { initContainers, containers } = standInFor(pod, 'z').spec!
+  const idle = { image: 'db', command: expect.anything() }
+  expect(initContainers).toEqual([{ name: 'a', ...idle, restartPolicy: 'Always' }])
+  expect(containers).toEqual([{ name: 'b', ...idle }])
+})

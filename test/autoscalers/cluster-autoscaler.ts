@@ -8,7 +8,7 @@ const DELAY = 'cluster-autoscaler.kubernetes.io/pod-scale-up-delay'
 /**
  * Plays the scale-up of Cluster Autoscaler. Each present node is the template of a group. A pod that
  * is unschedulable, and asks for no delay, gets a node of the first group whose template it fits.
- * Unlike the real program, it adds a node for each such pod, ignores volumes, and removes no node.
+ * Pods share a node that is on its way. Unlike the real program, it ignores volumes, and removes no node.
  */
 export async function playClusterAutoscaler(
   cluster: Cluster,
@@ -26,6 +26,7 @@ export async function playClusterAutoscaler(
   const templates = (await cluster.core.listNode()).items.map((node) => asTemplate(node))
   const answered = new Set<string | undefined>()
   const over = new AbortController()
+  const coming: { template: V1Node; pods: V1Pod[]; untilMs: number }[] = []
   const scan = async (): Promise<void> => {
     while (await delay(500, true, { signal: over.signal }).catch(() => false)) {
       const { items } = await cluster.core.listPodForAllNamespaces({
@@ -33,10 +34,17 @@ export async function playClusterAutoscaler(
       })
       for (const pod of items.filter((one) => wantsNode(one) && !answered.has(one.metadata?.uid))) {
         answered.add(pod.metadata?.uid)
-        const reasons = expectedReasons({ pod, nodes: templates, pods: [], volumes: [] })
-        const template = templates.find((_, index) => reasons[index]?.admissible.length === 0)
+        const shared = coming.find(
+          ({ template, pods, untilMs }) =>
+            (performance.now() < untilMs || items.some((one) => isSame(one, pods[0]))) &&
+            takes(template, pods, pod),
+        )
+        const template = shared?.template ?? templates.find((one) => takes(one, [], pod))
         await answer(cluster, pod, template !== undefined)
-        if (template) await addNodeLike(template)
+        shared?.pods.push(pod)
+        if (shared || !template) continue
+        coming.push({ template, pods: [pod], untilMs: performance.now() + 1000 })
+        await addNodeLike(template)
       }
     }
   }
@@ -47,6 +55,16 @@ export async function playClusterAutoscaler(
       await scanning
     },
   }
+}
+
+function isSame(one: V1Pod, other: V1Pod | undefined): boolean {
+  return one.metadata?.uid === other?.metadata?.uid
+}
+
+function takes(node: V1Node, others: readonly V1Pod[], pod: V1Pod): boolean {
+  const status = { nominatedNodeName: node.metadata?.name ?? '' }
+  const pods = others.map((one) => Object.assign({}, one, { status }))
+  return expectedReasons({ pod, nodes: [node], pods, volumes: [] })[0]?.admissible.length === 0
 }
 
 function asTemplate({ metadata, status = {}, spec = {} }: V1Node): V1Node {

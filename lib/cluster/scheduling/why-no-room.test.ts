@@ -39,6 +39,7 @@ describe('whyNoRoom', () => {
         zones: [],
         lacksOnlyRoom: true,
         isForGood: true,
+        tainted: [],
       },
     ])
     const others = three.map(({ metadata }) => taking(metadata?.name ?? '', { memory: '820Mi' }))
@@ -85,6 +86,7 @@ describe('whyNoRoom', () => {
     expect(whyNoRoom(ring({}, 4, { affinity: apart }), nodes, [])).toEqual([
       {
         pod: 'ring-3',
+        tainted: [],
         text: 'ring-3 has no node. The nodes are ruled out by pod affinity or anti-affinity (3), a cordon (1).',
         zones: [],
         lacksOnlyRoom: false,

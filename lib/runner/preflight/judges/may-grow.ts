@@ -23,12 +23,15 @@ export function maySuit(
     selectionOf(pod).some((term) => term.every(allows))
   if (pool) return selects((one) => mayMeet(pool, one))
   // The new nodes of a node group are like its present ones.
-  return nodes.some(
-    (node) =>
-      isMemberOf(group, node) &&
-      selects((one) => meets(node.metadata?.labels ?? {}, one)) &&
-      toleratesAll(pod, { spec: { taints: lastingTaints(node) } }) &&
-      (node.status?.allocatable === undefined || shortagesOf(node, [], pod).length === 0),
+  const members = nodes.filter((node) => isMemberOf(group, node))
+  return (
+    members.length === 0 ||
+    members.some(
+      (node) =>
+        selects((one) => meets(node.metadata?.labels ?? {}, one)) &&
+        toleratesAll(pod, { spec: { taints: lastingTaints(node) } }) &&
+        (node.status?.allocatable === undefined || shortagesOf(node, [], pod).length === 0),
+    )
   )
 }
 
