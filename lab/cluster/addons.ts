@@ -60,7 +60,7 @@ export async function applyAddons(
 const nodeList = z.object({
   items: z.array(
     z.object({
-      spec: z.object({ taints: z.array(z.unknown()).default([]) }),
+      spec: z.object({ taints: z.array(z.object({ key: z.string() })).default([]) }),
       status: z.object({
         conditions: z.array(z.object({ type: z.string(), status: z.string() })).default([]),
       }),
@@ -84,7 +84,7 @@ async function nodesReady(api: ApiClient, options: { nodes: number; logs: string
     // A node that has just become Ready takes no pods until a controller removes its taint.
     const ready = nodes.items.filter(
       ({ spec, status }) =>
-        spec.taints.length === 0 &&
+        !spec.taints.some(({ key }) => key.includes('kubernetes.io/')) &&
         status.conditions.some(({ type, status }) => type === 'Ready' && status === 'True'),
     ).length
     if (ready < options.nodes) throw new Error(`${ready} of ${options.nodes} are Ready`)

@@ -111,7 +111,7 @@ export class SizedCluster {
     const { length } = (await apps.listDaemonSetForAllNamespaces()).items
     for (let at = length; at < count; at += 1) {
       const labels = { app: `agent-${at}` }
-      const resources = { requests: { cpu: '20m', memory: '32Mi' } }
+      const resources = { requests: { cpu: '20m' } }
       const spec = {
         tolerations: [{ operator: 'Exists' }],
         priorityClassName: 'system-node-critical',
