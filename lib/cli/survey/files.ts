@@ -11,7 +11,7 @@ import type { LeftOut } from '../../cluster/manifests/repository/source.ts'
 import { isWithin } from '../../cluster/manifests/repository/repository.ts'
 import { PreflightError } from '../../base/model/errors.ts'
 import { tellOnce } from '../../runner/project/notices.ts'
-import { databaseIn, mayBeDatabase } from './known-charts.ts'
+import { databaseIn, databaseMentionedIn, mayBeDatabase } from './known-charts.ts'
 import {
   isSchemaFile,
   mayBeSchemaFile,
@@ -63,6 +63,7 @@ export async function readFiles({
     mayHaveSchemaJob,
     mayBeSchema: mayBeSchemaFile,
     isDatabase: mayBeDatabase,
+    databaseMentionedIn,
     isDatabaseRelease: (release) => databaseIn(release) !== undefined,
   })
 }

@@ -73,6 +73,14 @@ export function checkGate(
       hint: 'Render the manifests, and pipe them into npx zonefall survey -f -. --exclude PATH leaves a file out.',
     })
   }
+  const incomplete = failOnUnread ? databases.filter(({ unapplied }) => unapplied) : []
+  const [first] = incomplete.flatMap(({ unapplied = [] }) => unapplied)
+  if (first) {
+    throw new PreflightError(
+      `Failed by --fail-on-unread, for ${names(incomplete.map(nameOf))}. ${first.reason}`,
+      first.command === undefined ? {} : { hint: first.command },
+    )
+  }
   return {
     exitCode: 0,
     lines: databases.length === 0 ? ['The gate found no database to check.'] : lines,

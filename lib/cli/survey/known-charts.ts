@@ -1,5 +1,5 @@
 import type { ManifestObject } from '../../cluster/manifests/manifest-object.ts'
-import { isRecord, groupKindOf } from '../../base/std/fields.ts'
+import { isRecord, groupKindOf, valueAt } from '../../base/std/fields.ts'
 import type { Release } from '../../discovery/survey/repository/releases.ts'
 import { isKubernetesOwn } from '../../cluster/manifests/without-nulls.ts'
 import { PreflightError } from '../../base/model/errors.ts'
@@ -23,6 +23,15 @@ export function databaseIn({ chart, repository = '', name, values }: Release): s
     .find((product) => product !== undefined)?.title
 }
 
+/** The title of the first known database that a text mentions. */
+export function databaseMentionedIn(text: string): string | undefined {
+  for (const word of new Set(text.toLowerCase().match(/[a-z][a-z\d]{3,}/g))) {
+    const product = productOf(word)
+    if (product) return product.title
+  }
+  return undefined
+}
+
 /** The images in values, and the subcharts that they enable. */
 function namesIn(values: unknown, key = ''): string[] {
   if (typeof values === 'string') return /^(image|repository|imageName)$/.test(key) ? [values] : []
@@ -41,6 +50,7 @@ const byKind = new Map<string, boolean>()
 export function mayBeDatabase(one: ManifestObject): boolean {
   const { apiVersion, kind = '' } = one.object
   if (isKubernetesOwn(apiVersion)) return WORKLOADS.has(kind)
+  if (valueAt(one.object, 'spec.template.spec.containers') !== undefined) return true
   const known = byKind.get(groupKindOf(one.object)) ?? counts(one)
   byKind.set(groupKindOf(one.object), known)
   return known

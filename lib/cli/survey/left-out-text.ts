@@ -9,7 +9,10 @@ const MOST_LISTED = 5
 /** The kinds that are only listed by their paths, unless all is asked for. */
 const TITLES: readonly (readonly [readonly LeftOutKind[], string])[] = [
   [['encrypted', 'secret'], 'Encrypted'],
-  [['external'], 'Templates, and files with remote parts, plugins or links out of the repository'],
+  [
+    ['external'],
+    'Files of other tools, templates, and files with remote parts, plugins or links out of the repository',
+  ],
   [['unused'], 'In no kustomization'],
   [
     ['release'],

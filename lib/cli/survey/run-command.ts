@@ -130,8 +130,8 @@ export function evidentRisk(
 }
 
 /**
- * The plain files and folders with what belongs to the database. Its own folder and the paths that the
- * user named count whole. If its folder holds a rival, it counts without the other workloads.
+ * The plain files and folders with what belongs to the database. The paths that the user named count whole, unless
+ * they hold a rival. Its own folder counts without the files of other workloads.
  */
 function neededPaths(
   { args, command, paths = [], objects }: Source,
@@ -155,9 +155,14 @@ function neededPaths(
     (holdsAny(path, workloads) || !holdsAny(path, rivals))
   const hasPods = (file: SourcePath): boolean =>
     holdsAny(file, rivals) || file.objects.some(({ object }) => WITH_PODS.test(object.kind ?? ''))
+  // Its operator may be among the other workloads of its folder.
+  const needsOperator = parts.some(({ kind }) => !WITH_PODS.test(kind))
+  const isStranger = (one: ManifestObject): boolean =>
+    WITH_PODS.test(one.object.kind ?? '') && !belongings.has(one)
   const narrow = (path: SourcePath): SourcePath[] => {
     const isOwn = holdsAny(path, workloads)
-    if ((path.isNamed || isOwn) && !holdsAny(path, rivals)) return [path]
+    const isWhole = path.isNamed || (isOwn && (needsOperator || !path.objects.some(isStranger)))
+    if (isWhole && !holdsAny(path, rivals)) return [path]
     if (!path.objects.some((one) => belongings.has(one))) return []
     const files = path.isPlainFolder ? filesOf(path.objects) : [path]
     const needed = files.filter((file) => isNeeded(file) || (isOwn && !hasPods(file)))

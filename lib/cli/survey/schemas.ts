@@ -14,6 +14,7 @@ import type { DiscoveredDatabase } from '../../discovery/topology/discover.ts'
 import { type SchemaFile, scriptOf } from '../../discovery/topology/schema-file.ts'
 import { assignStrayScripts, type StrayScript } from '../../discovery/topology/stray-scripts.ts'
 import type { viewOfObjects } from '../../discovery/topology/view-of-objects.ts'
+import type { KnownPool } from '../../discovery/topology/known-pools.ts'
 import { objectOf } from '../../discovery/topology/parts.ts'
 
 interface Placed {
@@ -38,7 +39,11 @@ export function assignSchemas(
   const fittingFor = (path: string): Placed[] =>
     all.filter(({ database }) => database.system?.schema?.files.test(path))
   const give = (schema: SchemaFile, to: readonly Placed[]): void => {
-    for (const { database } of to) schemas.set(database, [...(schemas.get(database) ?? []), schema])
+    for (const { database } of to) {
+      const own = schemas.get(database) ?? []
+      own.push(schema)
+      schemas.set(database, own)
+    }
   }
   for (const { path, isNamed } of files) {
     const fitting = fittingFor(path)
@@ -48,12 +53,12 @@ export function assignSchemas(
     } catch (error) {
       if (!(error instanceof PreflightError)) throw error
       leftOut.push(invalid(path, error))
+      give({ path, statements: [], isCut: true }, isNamed ? fitting : nearestTo(path, fitting))
     }
   }
-  const objects = sources.flatMap(({ source }) => source.objects)
   for (const { source, subjects } of sources) {
     for (const one of source.objects) {
-      for (const schema of unmountedSchemas(one, objects)) {
+      for (const schema of unmountedSchemas(one, source.objects)) {
         const input = source.args?.[0] ?? fileOf(one.origin)
         const fitting = fittingFor(schema.path)
         const beside = fitting.filter(({ database }) => subjects.includes(database))
@@ -71,6 +76,8 @@ export interface DiscoveredSource extends ReturnType<typeof viewOfObjects> {
   readonly source: Source
   readonly subjects: readonly DiscoveredDatabase[]
   readonly leftOut: LeftOut[]
+  /** See `poolsAround`. */
+  readonly disputed: readonly KnownPool[]
 }
 
 export type Stray = StrayScript<DiscoveredSource>

@@ -1,6 +1,5 @@
 import { dirname, extname } from 'node:path'
 import type { Contents } from '../../discovery/survey/repository/read-repository.ts'
-import { isSops } from '../../cluster/manifests/read/encrypted.ts'
 import { isChart } from '../../cluster/manifests/read/helm.ts'
 import type { Release } from '../../discovery/survey/repository/releases.ts'
 import {
@@ -34,6 +33,8 @@ import {
   type SchemasByDatabase,
   type StraysByDatabase,
 } from './schemas.ts'
+import { type KnownPool, knownPools } from '../../discovery/topology/known-pools.ts'
+import { poolsAround, unappliedOf, unappliedPools } from './unapplied.ts'
 import { refuseMisspeltKind } from '../../cluster/manifests/read/misspelt-kind.ts'
 
 export interface SurveyParts {
@@ -54,7 +55,8 @@ export function surveyContents(
   { sources, releases, leftOut, schemas }: Contents,
   choices: Choices = {},
 ): SurveyParts {
-  const found = sources.map((source) => discoverSource(source, choices))
+  const pools = sources.flatMap(({ objects }) => knownPools(objects))
+  const found = sources.map((source) => discoverSource(source, pools, choices))
   const placed = found.flatMap(({ source, subjects, origins }) =>
     subjects.map((database) => ({
       database,
@@ -94,14 +96,19 @@ function distinct<T>(items: readonly T[]): T[] {
   return [...new Map(items.map((item) => [JSON.stringify(item), item])).values()]
 }
 
-function discoverSource(source: Source, { namespace, kubernetes }: Choices): DiscoveredSource {
+function discoverSource(
+  source: Source,
+  all: readonly KnownPool[],
+  { namespace, kubernetes }: Choices,
+): DiscoveredSource {
   const leftOut: LeftOut[] = []
-  const { view, origins } = viewOfValid(source, namespace, leftOut)
-  return { source, view, origins, leftOut, subjects: discover({ ...view, kubernetes }) }
+  const { agreed: pools, disputed } = poolsAround(source, all)
+  const { view, origins } = viewOfValid(source, { namespace, pools, plansAnyKind: true }, leftOut)
+  return { source, view, origins, leftOut, disputed, subjects: discover({ ...view, kubernetes }) }
 }
 
 function surveySource(
-  { source, view, origins, leftOut, ...found }: DiscoveredSource,
+  { source, view, origins, leftOut, disputed, ...found }: DiscoveredSource,
   schemas: SchemasByDatabase,
   strays: StraysByDatabase,
   { namespace, kubernetes }: Choices,
@@ -113,18 +120,21 @@ function surveySource(
   }))
   const testable = withDriver(subjects)
   const byName = Map.groupBy(source.objects, ({ object }) => object.metadata.name)
-  const lack =
-    source.doubt ?? (leftOut[0] && `An object beside it was left out. ${leftOut[0].reason}`)
   const variables: UnsetVariable[] = []
   const version = LAB_VERSIONS.some((one) => one === kubernetes)
     ? ` --kubernetes ${kubernetes}`
     : ''
   const obstacles = new Map<string, string | undefined>()
-  const isWhole = view.isPlanned && !lack && !source.isGuess
+  const isWhole =
+    view.isPlanned && !source.unapplied?.length && leftOut.length === 0 && !source.isGuess
   const databases = assessSubjects(
     subjects,
     (notice) => tellOnce(cleanLine(notice)),
     (one) => (isWhole ? evidentRisk(one, () => runOf(source, one, subjects).objects) : undefined),
+    (one) => [
+      ...unappliedOf(source, leftOut, objectsOf(one.outlook, byName)),
+      ...unappliedPools(one, disputed),
+    ],
   )
     .filter((one) => one.namespace === (namespace ?? one.namespace))
     .map((assessed): SurveyedDatabase => {
@@ -145,7 +155,7 @@ function surveySource(
       if (source.isGuess || count) {
         const why = count
           ? `The number of its servers is the variable \${${count.name}}, which has no value.`
-          : source.doubt
+          : source.unapplied?.[0]?.reason
         return { ...unread(assessed, why ?? ''), ...place }
       }
       const risky = new Set(assessed.risks.map(({ object }) => object))
@@ -157,14 +167,17 @@ function surveySource(
         view.isPlanned && hasDriver && subject
           ? runOf(source, subject, subjects, origin, subject.strayScripts)
           : undefined
-      const run = input?.command
+      const hasVariables =
+        own.some(({ assumed }) => assumed !== null) && source.command === undefined
+      const noCommand = source.noCommand ?? (hasVariables ? HAS_VARIABLES : undefined)
+      const run = noCommand === undefined ? input?.command : undefined
       if (input && run !== undefined && !obstacles.has(run))
         obstacles.set(run, obstacleToRun(input.objects))
       const obstacle = obstacles.get(run ?? '') ?? input?.lack
       const { args = [] } = source
       const isInChart = risky.size > 0 && args[0] !== undefined && isChart(args[0])
       return {
-        ...withDoubts(assessed, objects, own, { lack, assumes: source.assumes }),
+        ...assessed,
         ...place,
         origins: Object.fromEntries(
           [...risky].flatMap((object) => {
@@ -176,19 +189,22 @@ function surveySource(
         ...(subject?.members[0] && { hasDriver }),
         ...(run !== undefined && { run: run + version }),
         ...(obstacle !== undefined && { obstacle }),
+        ...(input && noCommand !== undefined && { noCommand }),
         ...(isInChart && { recheck: surveyCommandWith(args) + version }),
       }
     })
   return { views: [view], databases, proofs: proofsOf(subjects, view, {}), leftOut, variables }
 }
 
+const HAS_VARIABLES =
+  'A run fills in no variables. Pipe the manifests through flux envsubst into npx zonefall run -f -.'
 const SUBSTITUTE =
   'Give it a default, as in ${NAME:=3}, or pipe the manifests through flux envsubst.'
 
 /** An object with a field of the wrong type is left out, so that it doesn't hide the others. */
 function viewOfValid(
   source: Source,
-  namespace: string | undefined,
+  assumptions: Parameters<typeof viewOfObjects>[1],
   leftOut: LeftOut[],
 ): ReturnType<typeof viewOfObjects> {
   const attempt = (
@@ -196,7 +212,7 @@ function viewOfValid(
   ): ReturnType<typeof viewOfObjects> | PreflightError => {
     try {
       for (const one of objects) refuseMisspeltKind(one)
-      return viewOfObjects(objects, { namespace })
+      return viewOfObjects(objects, assumptions)
     } catch (error) {
       if (error instanceof PreflightError) return error
       throw error
@@ -216,12 +232,12 @@ function viewOfValid(
       })
     return false
   })
-  return viewOfObjects(valid, { namespace })
+  return viewOfObjects(valid, assumptions)
 }
 
 /** The workloads of a database, and the ConfigMaps that they name. */
 function objectsOf(
-  { namespace, parts }: Assessment,
+  { namespace, parts }: Pick<Assessment, 'namespace' | 'parts'>,
   byName: ReadonlyMap<string, readonly SourceObject[]>,
 ): SourceObject[] {
   const named = (names: readonly string[]): SourceObject[] =>
@@ -231,42 +247,6 @@ function objectsOf(
   const workloads = named(parts).filter(mayBeDatabase)
   const maps = named(workloads.flatMap(({ object }) => textsIn(object)))
   return [...workloads, ...maps.filter(({ object }) => object.kind === 'ConfigMap')]
-}
-
-/** What was not seen can't clear a database, so "no risk found" becomes "can't tell". */
-function withDoubts(
-  assessed: Assessment,
-  objects: readonly SourceObject[],
-  variables: readonly UnsetVariable[],
-  { lack, assumes }: Readonly<Record<'lack' | 'assumes', string | undefined>>,
-): Assessment {
-  const inNames = new Set(
-    variables.filter(({ field }) => /^metadata\.name(space)?$/.test(field)).map(({ name }) => name),
-  )
-  const open = new Set(
-    variables
-      .filter(({ name, assumed }) => assumed === null && !inNames.has(name))
-      .map(({ name }) => `\${${name}}`),
-  )
-  const hidden = objects.find(({ object }) => isSops(object))
-  const doubt =
-    lack ??
-    (hidden && `${fileOf(hidden.origin)} has encrypted settings.`) ??
-    (open.size > 0
-      ? `Its settings have variables without a value: ${[...open].join(', ')}.`
-      : undefined)
-  if (assessed.result !== 'no-risk-found')
-    return { ...assessed, doubt: assessed.doubt ?? doubt ?? null }
-  if (doubt !== undefined) return { ...assessed, result: 'cant-tell', reason: doubt, doubt }
-  const defaults = new Set(
-    variables.flatMap(({ name, assumed }) => (assumed === null ? [] : `\${${name}}`)),
-  )
-  const assumed = [
-    assumes ?? [],
-    defaults.size === 0 ? [] : `the default of ${listOf([...defaults])}`,
-  ].flat()
-  if (assumed.length === 0) return assessed
-  return { ...assessed, reason: `${assessed.reason} The survey used ${listOf(assumed)}.` }
 }
 
 /** A database of which only the name is known. */

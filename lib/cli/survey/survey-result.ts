@@ -48,6 +48,8 @@ export interface SurveyedDatabase extends Assessment {
   readonly render?: string
   /** The command that tests it on the lab. */
   readonly run?: string
+  /** In place of `run`: why no command deploys what was judged. */
+  readonly noCommand?: string
   /** What must change before that command can begin. */
   readonly obstacle?: string
   /** For a chart with risks: the command that shows whether other values have fixed them. */

@@ -48,9 +48,9 @@ test.for([
 })
 
 test.for([
-  ['argoproj.io/v1alpha1', 'Rollout', 'cassandra:5.0', ['cant-tell']],
-  ['apps.openshift.io/v1', 'DeploymentConfig', 'mysql:8.4', ['cant-tell']],
-  ['apps.kruise.io/v1alpha1', 'CloneSet', 'postgres:17', ['cant-tell']],
+  ['argoproj.io/v1alpha1', 'Rollout', 'cassandra:5.0', ['at-risk']],
+  ['apps.openshift.io/v1', 'DeploymentConfig', 'mysql:8.4', ['at-risk']],
+  ['apps.kruise.io/v1alpha1', 'CloneSet', 'postgres:17', ['at-risk']],
   ['argoproj.io/v1alpha1', 'Rollout', 'nginx', []],
   ['argoproj.io/v1alpha1', 'Rollout', 5, []],
 ] as const)(

@@ -270,9 +270,12 @@ function risksText(found: readonly Found[], survey: Survey, most: Limits): strin
 function reasonsText(databases: readonly Assessment[], most: Limits): string[] {
   const groups = [...Map.groupBy(databases, ({ doubt, reason }) => doubt ?? reason)]
   return [
-    ...groups
-      .slice(0, most.reasons)
-      .flatMap(([reason, those]) => item(`${listOf(those, most)}: ${reason}`)),
+    ...groups.slice(0, most.reasons).flatMap(([reason, those]) => {
+      const command = those[0]?.unapplied?.find((one) => one.reason === reason)?.command
+      return item(`${listOf(those, most)}: ${reason}`).concat(
+        command ? `      ${cleanLine(command)}` : [],
+      )
+    }),
     ...more(groups.slice(most.reasons).flatMap(([, those]) => those).length, '  '),
   ]
 }
@@ -339,11 +342,19 @@ function proofText(
   const lacking = databases.filter(({ hasDriver }) => hasDriver === false)
   const driver = `A run of ${listOf(lacking, most)} needs a driver of your own: ${ownFile('docs/guides/add-a-database.md')}`
   const needs = lacking.length > 0 ? [driver] : []
+  const [without] = Map.groupBy(
+    databases.filter((one) => one.noCommand),
+    (one) => one.noCommand,
+  )
+  if (without)
+    needs.push(
+      cleanLine(`No command tests ${listOf(without[1], most)} as it was judged. ${without[0]}`),
+    )
   const copy = databases.findLast((one) => one.copy)?.copy
   if (copy !== undefined)
     needs.unshift(`A copy on the lab is safe for production: ${cleanLine(copy)}`)
   if (commands.length === 0) return ['Only a run proves that a database survives.', ...needs]
-  const shown = most.names - needs.length
+  const shown = Math.max(1, most.names - needs.length)
   return [
     `Only a run proves that a database survives${isPlanned ? '' : '. It causes real outages, so not in production'}:`,
     ...commands.slice(0, shown).flatMap((command) => {

@@ -1,52 +1,14 @@
 import type { V1NodeSelectorRequirement } from '@kubernetes/client-node'
-import { z } from 'zod'
 import type { NodeLabels } from '../../base/model/lab-shape.ts'
-import { HOSTNAME_LABEL, NODE_POOL_LABEL } from '../../cluster/kube/autoscalers.ts'
+import { HOSTNAME_LABEL } from '../../cluster/kube/autoscalers.ts'
 import { meets } from '../../cluster/kube/volume-affinity.ts'
-import type { ManifestObject } from '../../cluster/manifests/manifest-object.ts'
+import { followsZone, type KnownPool } from '../topology/known-pools.ts'
 import { valuesThatMeet } from '../topology/assumed-pools.ts'
 import { labelsOf, type ShapedNode } from './nodes.ts'
-import { demandsOf, requirementSchema, type WantedPods } from './wanted-pods.ts'
-import { followsZone, type ShapedZone, zoneIn } from './zones.ts'
+import { demandsOf, type WantedPods } from './wanted-pods.ts'
+import { type ShapedZone, zoneIn } from './zones.ts'
 
 type Demands = readonly V1NodeSelectorRequirement[]
-
-/** A pool that the manifests define themselves. */
-export interface KnownPool {
-  /** Each value that a label of its nodes may have. */
-  readonly labels: readonly (readonly [key: string, value: string])[]
-  readonly zones: Demands
-}
-
-const nodePoolSchema = z.object({
-  apiVersion: z.string().startsWith('karpenter.sh/'),
-  kind: z.literal('NodePool'),
-  spec: z.object({
-    template: z.object({
-      metadata: z
-        .object({ labels: z.record(z.string(), z.coerce.string()).default({}) })
-        .prefault({}),
-      spec: z.object({ requirements: z.array(requirementSchema).default([]) }),
-    }),
-  }),
-})
-
-/** The NodePools of Karpenter among these objects. */
-export function knownPools(objects: readonly ManifestObject[]): KnownPool[] {
-  return objects.flatMap(({ object }) => {
-    const template = nodePoolSchema.safeParse(object).data?.spec.template
-    if (!template) return []
-    const { requirements } = template.spec
-    const chosen = requirements.flatMap(({ key, operator, values }) =>
-      operator === 'In' ? values.map((value) => [key, value] as const) : [],
-    )
-    const fixed = { ...template.metadata.labels, [NODE_POOL_LABEL]: object.metadata.name }
-    return {
-      labels: [...Object.entries(fixed), ...chosen],
-      zones: requirements.filter(({ key }) => followsZone(key)),
-    }
-  })
-}
 
 /**
  * One node for each set of labels that the pods need in this zone. Pods share a node unless their

@@ -8,6 +8,7 @@ import type {
   V1StorageClass,
 } from '@kubernetes/client-node'
 import { z } from 'zod'
+import { requirementSchema } from '../topology/known-pools.ts'
 import {
   findStorageClass,
   storageClassOf,
@@ -176,11 +177,6 @@ export function demandsOf({ pod: { spec } }: WantedPods): V1NodeSelectorRequirem
   return termsOf(spec).map(({ matchExpressions = [] }) => [...selected, ...matchExpressions])
 }
 
-export const requirementSchema = z.object({
-  key: z.string(),
-  operator: z.string(),
-  values: z.array(z.coerce.string()).default([]),
-})
 const quantities = z
   .record(z.string(), z.coerce.string().regex(/^[\d.]+([mkMGT]|[KMGT]i)?$/))
   .default({})

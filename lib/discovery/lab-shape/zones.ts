@@ -1,4 +1,5 @@
 import type { V1NodeSelectorRequirement } from '@kubernetes/client-node'
+import { followsZone } from '../topology/known-pools.ts'
 import { LAB_REGION, type LabShape } from '../../base/model/lab-shape.ts'
 import {
   isZoneKey,
@@ -19,11 +20,6 @@ const AWS_ZONE = /(?<![a-z])((?:us|eu|ap|sa|ca|me|af|il|mx|cn)(?:-gov)?-[a-z]+-\
 /** The zone that a name such as `db-eu-west-1a` has in it. */
 export function zoneIn(name: string): string | undefined {
   return AWS_ZONE.exec(name)?.[0]
-}
-
-/** Whether a label has one value for each zone, such as `zone`, `az` or a zone's id. */
-export function followsZone(key: string): boolean {
-  return /(^|[/._-])(az|(availability)?zone(-?id)?)$/i.test(key)
 }
 
 /**

@@ -1,10 +1,10 @@
 /** Reads schema files, and carries them among manifests. */
 import { hash } from 'node:crypto'
-import { closeSync, openSync, readdirSync, readFileSync, readSync } from 'node:fs'
+import { readdirSync } from 'node:fs'
 import { join, relative, resolve } from 'node:path'
 import { PreflightError } from '../../base/model/errors.ts'
 import { recordAt, textAt } from '../../base/std/fields.ts'
-import { decode } from '../../cluster/kube/yaml/read-yaml.ts'
+import { readText } from '../../cluster/manifests/repository/read-text.ts'
 import type { ManifestObject } from '../../cluster/manifests/manifest-object.ts'
 import { isManifest, loadManifests } from '../../cluster/manifests/manifests.ts'
 import { isFolder, isWithin } from '../../cluster/manifests/repository/repository.ts'
@@ -17,8 +17,6 @@ const MARK = /^[ \t]*(--|#|\/\/|\/\*)[ \t]*zonefall:[ \t]*development[ -]only\b/
 export const WITH_PODS: RegExp =
   /^(Pod|Deployment|(Stateful|Daemon|Replica)Set|ReplicationController|(Cron)?Job)$/
 const CARRIER = 'zonefall-schema-'
-/** A dump may have gigabytes, so only its start decides whether it is a schema. */
-const HEAD = Buffer.alloc(2 ** 20)
 
 function formatOf(path: string): SchemaFormat | undefined {
   return allSystems().find(({ schema }) => schema?.files.test(path))?.schema
@@ -37,16 +35,12 @@ export function isSchemaFile(path: string): boolean {
   return format.keyword.test(head) && format.statementsIn(head, path).length > 0
 }
 
-/** The ASCII in the start of a file, also if that is in UTF-16. Empty if it can't be read. */
+/** A dump may have gigabytes, so only its start decides whether it is a schema. Empty if it can't be read. */
 function headOf(path: string): string {
-  let file: number | undefined
   try {
-    file = openSync(path, 'r')
-    return HEAD.toString('latin1', 0, readSync(file, HEAD)).replaceAll('\0', '')
+    return readText(path).text
   } catch {
     return ''
-  } finally {
-    if (file !== undefined) closeSync(file)
   }
 }
 
@@ -66,13 +60,15 @@ export function mayHaveSchemaJob(objects: readonly ManifestObject[]): boolean {
 export function readSchemaFile(path: string): SchemaFile | undefined {
   if (!isSchemaFile(path)) return undefined
   const name = isWithin(resolve(path), resolve('.')) ? relative('.', path) : path
-  let text: string
+  let read: ReturnType<typeof readText>
   try {
-    text = decode(readFileSync(path), name, () => undefined)
+    read = readText(path)
   } catch (cause) {
     throw new PreflightError(`The schema ${name} can't be read.`, { cause })
   }
-  return schemaIn(text, name)
+  const schema = schemaIn(read.text, name)
+  if (!read.isCut || MARK.test(read.text)) return schema
+  return { path: name, statements: schema?.statements ?? [], isCut: true }
 }
 
 function schemaIn(text: string, path: string): SchemaFile | undefined {
@@ -84,19 +80,21 @@ function schemaIn(text: string, path: string): SchemaFile | undefined {
 /**
  * The schema files in a ConfigMap that no workload names. People or pipelines apply them, as they do other files.
  *
- * @param all the objects among which its workload may be
+ * @param all the objects that are deployed with it
  */
 export function unmountedSchemas(
   { object }: ManifestObject,
   all: readonly ManifestObject[],
 ): SchemaFile[] {
   if (object.kind !== 'ConfigMap') return []
-  const { name } = object.metadata
+  const { name, namespace } = object.metadata
   const schemas = Object.entries(recordAt(object, 'data')).flatMap(([key, text]) =>
     typeof text === 'string' ? (schemaIn(text, `ConfigMap ${name}/${key}`) ?? []) : [],
   )
   const mounts = ({ object: other }: ManifestObject): boolean =>
-    WITH_PODS.test(other.kind ?? '') && configMapsIn(other).includes(name)
+    WITH_PODS.test(other.kind ?? '') &&
+    other.metadata.namespace === namespace &&
+    configMapsIn(other).includes(name)
   return schemas.length === 0 || all.some(mounts) ? [] : schemas
 }
 
@@ -134,7 +132,11 @@ export function schemaCarriersAt(path: string): ManifestObject[] {
     .flatMap((file) => readSchemaFile(file) ?? [])
     .map((schema) => {
       const metadata = { name: CARRIER + hash('sha1', schema.path).slice(0, 10) }
-      const data = { path: schema.path, statements: schema.statements.join('\n') }
+      const data = {
+        path: schema.path,
+        statements: schema.statements.join('\n'),
+        ...(schema.isCut && { isCut: 'true' }),
+      }
       const object = { apiVersion: 'v1', kind: 'ConfigMap', metadata, data }
       return { object, origin: schema.path }
     })
@@ -143,7 +145,9 @@ export function schemaCarriersAt(path: string): ManifestObject[] {
 export function carriedSchema({ object }: ManifestObject): SchemaFile | undefined {
   if (object.kind !== 'ConfigMap' || !object.metadata.name.startsWith(CARRIER)) return undefined
   const [path, statements] = [textAt(object, 'data.path'), textAt(object, 'data.statements')]
-  return path && statements ? { path, statements: statements.split('\n') } : undefined
+  const isCut = textAt(object, 'data.isCut') !== undefined
+  if (!path || !(statements || isCut)) return undefined
+  return { path, statements: statements ? statements.split('\n') : [], ...(isCut && { isCut }) }
 }
 
 /** Like `loadManifests`, with the carriers of the path's schema files. */

@@ -1,4 +1,5 @@
 import { bySeverity, type Risk } from '../../base/model/risk.ts'
+import type { Unapplied } from '../../cluster/manifests/repository/source.ts'
 import { allRules, risksOf } from '../rules/rules.ts'
 import { discover, type DiscoveredDatabase } from '../topology/discover.ts'
 import type { Outlook } from '../topology/outlook.ts'
@@ -19,6 +20,9 @@ export type Result = (typeof RESULTS)[number]
 /** With a rule's id after it, the annotation that accepts a risk. Its value is the reason. */
 export const ACCEPT = 'zonefall.io/accept-'
 
+/** In place of a rule's id, it accepts what was not applied. */
+const UNREAD = 'unread'
+
 export interface SurveyedRisk extends Risk {
   /** The reason that the annotation gives. */
   readonly accepted?: string
@@ -33,6 +37,8 @@ export interface Assessment extends Outlook, UnknownWorkload {
   readonly reason: string
   /** What the objects don't tell, also for a database that is at risk. */
   readonly doubt: string | null
+  /** What could change the answer, and was not read or not applied. Absent if there is nothing. */
+  readonly unapplied?: readonly Unapplied[]
   /** What the result assumes, because no schema was seen. */
   readonly unseenSchema?: string
   /** A note on how long the probes let a server with a large volume start. */
@@ -49,11 +55,17 @@ export function assessCluster(view: ClusterView, warn?: (notice: string) => void
   return assessSubjects(discover(view), warn)
 }
 
-/** @param evidentOf gives the risk that only all manifests together show, for a database in doubt */
+/**
+ * The only place that decides "no risk found".
+ *
+ * @param evidentOf gives the risk that only all manifests together show, for a database in doubt
+ * @param unappliedOf gives what the reader of the files has assumed or left out for a database
+ */
 export function assessSubjects(
   subjects: readonly DiscoveredDatabase[],
   warn?: (notice: string) => void,
   evidentOf?: (subject: DiscoveredDatabase) => Risk | undefined,
+  unappliedOf?: (subject: DiscoveredDatabase) => readonly Unapplied[],
 ): Assessment[] {
   const rules = allRules()
   return subjects.map((subject) => {
@@ -81,11 +93,19 @@ export function assessSubjects(
         severity === 'low' && rules.some((rule) => rule.id === id && rule.isDoubt),
     )
     const open = unsure.find((risk) => risk.accepted === undefined)
+    const unapplied = accepted.has(UNREAD) ? [] : (unappliedOf?.(subject) ?? [])
+    const [first] = unapplied
     const doubt =
       ofObjects ??
-      (open
-        ? `${open.reason} If that is harmless here, give the reason in the annotation ${ACCEPT}${open.id}.`
-        : null)
+      (open &&
+        `${open.reason} If that is harmless here, give the reason in the annotation ${ACCEPT}${open.id}.`) ??
+      (first ? first.reason : null)
+    const unread = unsure
+      .filter(
+        ({ id, accepted: why }) =>
+          !why && rules.some((rule) => rule.id === id && rule.doubtsUnread),
+      )
+      .map(({ reason }) => ({ reason }))
     const system = subject.mode.title ?? subject.system?.title ?? outlined?.title ?? null
     return {
       ...subject.outlook,
@@ -93,6 +113,7 @@ export function assessSubjects(
       system,
       ...resultOf(subject, risks, doubt, unsure),
       doubt,
+      ...(unapplied.length + unread.length > 0 && { unapplied: [...unapplied, ...unread] }),
       ...(unseenSchema && { unseenSchema }),
       ...(slowReturn && { slowReturn }),
       ...unknown,
@@ -119,11 +140,12 @@ function acceptedRisks(
   for (const [key, reason] of annotationsOf(database)) {
     if (!key.startsWith(ACCEPT)) continue
     const id = key.slice(ACCEPT.length)
-    const fault = rules.every((rule) => rule.id !== id)
-      ? `there is no rule ${id}`
-      : reasonIn(reason) === undefined
-        ? 'its value must give a reason'
-        : undefined
+    const fault =
+      id !== UNREAD && rules.every((rule) => rule.id !== id)
+        ? `there is no rule ${id}`
+        : reasonIn(reason) === undefined
+          ? 'its value must give a reason'
+          : undefined
     if (fault === undefined) accepted.set(id, reason.trim())
     else warn?.(`${namespace}/${name}: the annotation ${key} accepts nothing: ${fault}.`)
   }

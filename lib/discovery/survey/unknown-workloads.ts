@@ -27,10 +27,16 @@ export function unknownWorkloadOf(
   const containers = parts.flatMap(mainContainers)
   if (containers.some(({ image = '' }) => identify(image))) return {}
   const images = containers.map(imageOf)
-  const isOther =
-    images.length > 0 &&
-    images.every((image) => NO_DATABASE.test(image)) &&
-    !parts.some(hasDataServer)
-  const reason = reasonIn(annotations.get(NOT_A_DATABASE)) ?? (isOther && `It runs ${images[0]}.`)
+  const hasVolume = members.some(
+    ({ template, unboundClaims, volumes }) =>
+      unboundClaims.length + volumes.length > 0 ||
+      template.spec?.volumes?.some(
+        (one) => one.persistentVolumeClaim ?? one.ephemeral ?? one.hostPath ?? one.nfs,
+      ),
+  )
+  const isOther = images.length > 0 && images.every((image) => NO_DATABASE.test(image))
+  const evident = isOther ? `It runs ${images[0]}.` : !hasVolume && 'It has no volume.'
+  const reason =
+    reasonIn(annotations.get(NOT_A_DATABASE)) ?? (!parts.some(hasDataServer) && evident)
   return { isUnknown: true, ...(reason && { notADatabase: reason }) }
 }

@@ -18,6 +18,7 @@ import type {
   V1StatefulSet,
   V1StorageClass,
 } from '@kubernetes/client-node'
+import { valueAt } from '../../base/std/fields.ts'
 import { ZONE_LABEL } from '../../cluster/kube/volume-affinity.ts'
 import { claimsOf } from '../../cluster/kube/pod-state.ts'
 import type { ManifestObject } from '../../cluster/manifests/manifest-object.ts'
@@ -44,6 +45,10 @@ export interface Kinds {
 }
 
 type All = <K extends keyof Kinds>(kind: K) => Kinds[K][]
+
+const ON_REQUEST = 'zonefall.io/on-request'
+/** Matches the label of a planned pod that an installation doesn't start. */
+export const ON_REQUEST_LABEL: RegExp = new RegExp(`^${RegExp.escape(ON_REQUEST)}$`)
 
 /** Drivers and classes of network storage, whose volumes name no zone. */
 const NETWORK_STORAGE = /\b(efs|nfs|smb|fsx|file|azurefile|filestore|rwx|longhorn|ceph|cephfs)\b/
@@ -90,7 +95,11 @@ export function plannedPods(
           namespace,
           // A Job or a Deployment may have the name of a StatefulSet.
           name: identity ? name : `${name}-${kind.toLowerCase()}`,
-          labels: { ...template.metadata?.labels, ...identity },
+          labels: {
+            ...template.metadata?.labels,
+            ...identity,
+            ...(runsOnRequest(owner) && { [ON_REQUEST]: '' }),
+          },
           annotations: template.metadata?.annotations ?? {},
           ownerReferences: [{ apiVersion, kind, name: ownerName, uid: '', controller: true }],
         },
@@ -107,7 +116,9 @@ export function plannedPods(
     (one) => !isOwned(one),
   )
   const pods = [
-    ...all('StatefulSet').flatMap((set) => podsOfSet(set, set)),
+    ...all('StatefulSet').flatMap((set) =>
+      podsOfSet(Object.assign({}, set, { apiVersion: 'apps/v1' }), set),
+    ),
     ...[...all('Deployment'), ...bare].flatMap((one) =>
       podsOf(one, one.spec?.template, one.spec?.replicas),
     ),
@@ -196,6 +207,13 @@ export function identityOf(
 /** How many pods a Job runs at once. One that a parallelism of 0 holds back may still be started. */
 export function podsAtOnce(spec?: Pick<V1JobSpec, 'parallelism' | 'completions'>): number {
   return Math.max(1, Math.min(spec?.parallelism ?? 1, spec?.completions ?? Infinity))
+}
+
+function runsOnRequest(owner: KubernetesObject): boolean {
+  const { 'helm.sh/hook': hook = 'post-install', 'argocd.argoproj.io/hook': argo = 'Sync' } =
+    owner.metadata?.annotations ?? {}
+  const isHeld = valueAt(owner, 'spec.suspend') === true || valueAt(owner, 'spec.parallelism') === 0
+  return isHeld || !/install|upgrade/.test(hook) || !/Sync\b/.test(argo)
 }
 
 function isOwned({ metadata }: KubernetesObject): boolean {

@@ -41,6 +41,8 @@ export interface Rule<Input = Subject> {
   readonly summary: string
   /** A low finding turns "no risk found" into "can't tell". */
   readonly isDoubt?: true
+  /** Such a finding means that something was not read, or not applied. */
+  readonly doubtsUnread?: true
   /** A run leaves it out: it asks the servers instead, or the rule is about the cluster's state. */
   readonly isSurveyOnly?: true
   /** It needs only the number and the places of the pods, which an operator's object shows too. */

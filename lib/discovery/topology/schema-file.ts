@@ -6,6 +6,8 @@ export interface SchemaFile {
   readonly path: string
   /** Only those about replication, because others may hold passwords. */
   readonly statements: readonly string[]
+  /** Set if some of it was not read, because it is too large or can't be read. */
+  readonly isCut?: boolean
   /** Set if it is in a ConfigMap: the place of that object, and the path with which a run gets it. */
   readonly configMap?: { readonly origin: string; readonly input: string }
 }

@@ -3,10 +3,7 @@ import { expect, test } from 'vitest'
 import { parse } from 'yaml'
 import { isRecord } from '../../base/std/fields.ts'
 import { ZONE_LABEL } from '../../cluster/kube/volume-affinity.ts'
-import { keyspacesIn } from '../../databases/cassandra/keyspaces/in-scripts.ts'
 import { CNPG_API } from '../../databases/postgresql/cloudnative-pg/cluster-spec.ts'
-import { Configuration } from '../server-config/configuration.ts'
-import { podConfigOf } from '../server-config/pod-config.ts'
 import { assess, type TestObject, workload } from '../survey/testing/objects.ts'
 
 const set = (spec: Partial<V1PodSpec> = {}) => workload('db', 'etcd', 'a b c', { spec }).slice(0, 1)
@@ -109,18 +106,4 @@ test.for<[TestObject[], string]>([
   ],
 ])('a wrong field is named with its place', ([objects, message]) => {
   expect(() => assess(objects)).toThrow(`db.yaml:1: ${message}`)
-})
-
-test('the ALTER of a keyspace counts, and a variable says nothing', () => {
-  const script = `ALTER KEYSPACE a WITH replication = {'class': 'NetworkTopologyStrategy', 'dc1': '3'};
-    create keyspace a with replication = {'class': 'SimpleStrategy', 'replication_factor': 1};
-    CREATE KEYSPACE b WITH replication = {'class': 'SimpleStrategy', 'replication_factor': $N};`
-  const pod = podConfigOf(
-    '',
-    { spec: { containers: [{ name: 'init', args: [script] }] } },
-    () => undefined,
-  )
-  expect(keyspacesIn(script, [new Configuration([pod])])).toEqual([
-    { name: 'a', copies: 3, isSimple: false, keys: ['dc1'], counts: [3] },
-  ])
 })

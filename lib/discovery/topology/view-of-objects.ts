@@ -5,6 +5,7 @@ import { isKubernetesOwn } from '../../cluster/manifests/without-nulls.ts'
 import { PreflightError } from '../../base/model/errors.ts'
 import { valueAt } from '../../base/std/fields.ts'
 import { autoscalerOf, withAutoscaledReplicas } from './autoscalers.ts'
+import { type KnownPool, knownPools, tieToPools } from './known-pools.ts'
 import { objectOf } from './parts.ts'
 import { isDatabaseKind, resourceOf } from './catalog.ts'
 import { BINDING_SCHEMA, CRON_JOB_SCHEMA, OBJECT_SCHEMAS, ROLE_SCHEMA } from './object-schemas.ts'
@@ -20,6 +21,10 @@ interface Assumptions extends Pick<ClusterView, 'database'> {
   readonly namespace?: string | undefined
   /** Default: three. */
   readonly zones?: readonly string[] | undefined
+  /** Those that are deployed apart from the objects. */
+  readonly pools?: readonly KnownPool[]
+  /** Set to plan the pods of other controllers' workloads too. A run can't, because it asks the controller. */
+  readonly plansAnyKind?: boolean
 }
 
 /**
@@ -56,9 +61,14 @@ export function viewOfObjects(
       `${one.origin}: ${one.object.kind} ${one.object.metadata.name}: ${z.core.toDotPath(issue.path)}: ${issue.message}.`,
     )
   }
-  const own = objects.filter(({ object }) => isKubernetesOwn(object.apiVersion))
-  const others = objects.filter(({ object }) => !isKubernetesOwn(object.apiVersion))
-  const byKind = Map.groupBy(own, ({ object }) => object.kind)
+  const plannedAs = ({ object }: ManifestObject): string | undefined =>
+    isKubernetesOwn(object.apiVersion)
+      ? object.kind
+      : assumptions.plansAnyKind
+        ? likeKindOf(object)
+        : undefined
+  const others = objects.filter((one) => plannedAs(one) === undefined)
+  const byKind = Map.groupBy(objects, plannedAs)
   const autoscalers = objects.flatMap(({ object }) => {
     const found = autoscalerOf(object)
     return found ? { ...found, namespace: found.namespace || home } : []
@@ -128,8 +138,21 @@ export function viewOfObjects(
     objects: beside.map((one) => ({ ...one, object: copyOf<ManifestObject['object']>(one) })),
   }
   const view = { ...given, ...plannedPods(all, custom), opaque, written, database, isPlanned: true }
+  const pools = [...knownPools(objects), ...(assumptions.pools ?? [])]
+  for (const pod of pools.length > 0 ? view.pods : []) tieToPools(pod, pools)
   const copy = copyIn(objects)
   placePods(view, all('PersistentVolumeClaim'), copy?.zones ?? assumptions.zones)
   if (copy) placeAsOriginal(view, copy.workloads)
   return { view, origins }
+}
+
+/** The kind of Kubernetes that another controller's workload imitates, if it has such a number of such pods. */
+function likeKindOf(object: ManifestObject['object']): 'StatefulSet' | 'Deployment' | undefined {
+  const { kind = '' } = object
+  if (resourceOf(object) || isDatabaseKind(kind) || /DaemonSet|Job/.test(kind)) return undefined
+  const isWorkload =
+    valueAt(object, 'spec.selector') !== undefined &&
+    OBJECT_SCHEMAS.Deployment.safeParse(object).success
+  if (!isWorkload) return undefined
+  return kind === 'StatefulSet' ? kind : 'Deployment'
 }

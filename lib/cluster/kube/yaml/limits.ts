@@ -3,11 +3,12 @@ import { PreflightError } from '../../../base/model/errors.ts'
 import type { Part } from './split-documents.ts'
 
 const MAX_MIB = 8
+export const MAX_FILE_BYTES: number = MAX_MIB * 2 ** 20
 const MAX_VALUES = 500_000
 
 /** @throws PreflightError for more YAML than can be parsed in reasonable time and memory */
 export function refuseLarge(name: string, bytes: number): void {
-  if (bytes <= MAX_MIB * 2 ** 20) return
+  if (bytes <= MAX_FILE_BYTES) return
   throw new PreflightError(
     `${name} has more than ${MAX_MIB} MiB, which is the most that zonefall reads.`,
     {

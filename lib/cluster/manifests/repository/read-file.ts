@@ -8,6 +8,7 @@ import { parseManifests } from '../manifests.ts'
 import { isGitCrypt, isSops } from '../read/encrypted.ts'
 import { isKubernetesOwn } from '../without-nulls.ts'
 import { isRecord, textAt } from '../../../base/std/fields.ts'
+import { textOf } from './read-text.ts'
 import { invalid, type LeftOut } from './source.ts'
 
 export interface FileContent {
@@ -46,9 +47,9 @@ export function readManifestFile(
     if (isGitCrypt(head)) return encrypted(name, 'git-crypt')
     if (!isManifest && TEMPLATE_FILE.test(path)) {
       const leftOut = { kind: 'external', path: name, reason: `${name} is a template.` } as const
-      return { objects: [], ...(STATEFUL.test(head.toString()) && { leftOut }) }
+      return { objects: [], ...(STATEFUL.test(textOf(head)) && { leftOut }) }
     }
-    if (!isManifest && !mayBeManifest(decode(head, name, () => undefined))) return { objects: [] }
+    if (!isManifest && !mayBeManifest(textOf(head))) return { objects: [] }
     refuseLarge(name, statSync(path).size)
     return objectsIn(decode(readFileSync(path), name, reading.tell), name, reading, isManifest)
   } catch (cause) {

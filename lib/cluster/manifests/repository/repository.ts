@@ -47,6 +47,8 @@ export class Repository {
   readonly budget: ReadingBudget = newReadingBudget()
   /** Those that `walk` has passed. */
   readonly schemaFiles: Set<string> = new Set()
+  /** All files that `walk` has passed. */
+  readonly passedFiles: Set<string> = new Set()
   readonly #mayBeSchema: RepositoryOptions['mayBeSchema']
   /** The paths as the user wrote them, by their real paths. */
   readonly #names: Map<string, string>
@@ -146,6 +148,7 @@ export class Repository {
         const path = entry.isSymbolicLink() ? this.#follow(written, top) : written
         if (path === undefined) continue
         const type = entry.isSymbolicLink() ? statSync(path) : entry
+        if (type.isFile()) this.passedFiles.add(path)
         if (type.isDirectory()) folders.add(path)
         else if (type.isFile() && (YAML_FILE.test(entry.name) || TEMPLATE_FILE.test(entry.name)))
           files.add(path)

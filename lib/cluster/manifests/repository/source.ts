@@ -12,12 +12,24 @@ export interface Source {
   readonly paths?: readonly SourcePath[]
   /** The shell command that prints its objects, if they differ from those in its files. */
   readonly command?: string
-  /** A sentence about something that was left out and may change its objects. */
-  readonly doubt?: string
-  /** What its objects depend on, such as `the chart's own values`. */
-  readonly assumes?: string
+  /** What may change its objects, and was not applied to them. */
+  readonly unapplied?: readonly Unapplied[]
+  /** The same for the defaults of these variables. */
+  readonly unsettled?: (variable: Variable) => Unapplied | undefined
+  /** Why no command deploys these very objects. */
+  readonly noCommand?: string
   /** Set if it could not be rendered, so that its objects only show what it contains. */
   readonly isGuess?: true
+}
+
+/** Something that was assumed, skipped or not applied, and that could change the answer for a database. */
+export interface Unapplied {
+  /** Sentences. */
+  readonly reason: string
+  /** The file that has it. */
+  readonly path?: string | undefined
+  /** The shell command that gives the answer with it. */
+  readonly command?: string | undefined
 }
 
 /** What one `--manifests` reads. */

@@ -1,4 +1,3 @@
-import { isDeepStrictEqual } from 'node:util'
 import { isCertain } from '../../../base/model/fact.ts'
 import type { Configuration } from '../../../discovery/server-config/configuration.ts'
 import { withoutComments } from '../../../discovery/server-config/in-text.ts'
@@ -27,6 +26,8 @@ export interface Keyspace {
 /** Its `copies` are NaN if a number is unknown. */
 export interface Statement extends Keyspace {
   readonly isAlter: boolean
+  /** Set for `IF EXISTS`, with which an ALTER succeeds before the CREATE. */
+  readonly mayMiss?: true
 }
 
 /** CQL ignores the case of a name, unless it is in quotes. */
@@ -42,31 +43,14 @@ const COUNT = /:\s*['"]*(\d+|\$[^\s,'"]+)/g
 const KEY = /([^\s,'":]+)['"]*\s*:\s*['"]*[\d$]/g
 const SERVER_IMAGE = /^(cassandra|scylladb)$/
 
-/** The keyspaces of the CQL in scripts. Those whose numbers are unknown are left out. */
-export function keyspacesIn(all: string, workloads: readonly Configuration[]): Keyspace[] {
-  const sent = sentKeyspaces(all, workloads)
-  // What nothing was seen to send may add a risk, but doesn't mend what is sent.
-  const mendsNothing = (one: Statement): boolean =>
-    one.isAlter &&
-    !sent.some((other) => isDeepStrictEqual(other, one)) &&
-    sent.some(({ name, copies }) => name === one.name && copies <= one.copies)
-  const statements = workloads
-    .flatMap(statementsIn)
-    .filter((one) => !mendsNothing(one))
-    // Nothing shows which of two CREATEs runs first, or which of two ALTERs last, so the weakest counts.
-    .toSorted(
-      (a, b) =>
-        Number(a.isAlter) - Number(b.isAlter) ||
-        Number(hasKnownCopies(a)) - Number(hasKnownCopies(b)) ||
-        b.copies - a.copies,
-    )
-  // One variable may stand for several keyspaces, so a later statement doesn't replace it.
-  const last = new Map(
-    statements.map((one) => [one.name.includes('$') ? JSON.stringify(one) : one.name, one]),
+const TEXT_OR_COMMENT = /'[^']*'|\$\$[^]*?\$\$|\/\*[^]*?\*\/|(?:--|\/\/|^[ \t]*#).*/gm
+export const VERB: RegExp = /\b(CREATE|ALTER|DROP)\s+(?:KEYSPACE|SCHEMA)\b/i
+
+/** It also leaves out the texts that quote a statement. */
+export function withoutCqlComments(cql: string): string {
+  return cql.replaceAll(TEXT_OR_COMMENT, (text) =>
+    text.startsWith("'") && !VERB.test(text) ? text : ' ',
   )
-  return [...last.values()]
-    .filter(hasKnownCopies)
-    .map(({ name, copies, isSimple, keys, counts }) => ({ name, copies, isSimple, keys, counts }))
 }
 
 /** Also true if zonefall can't read the statement. */
@@ -78,7 +62,7 @@ export function hasKnownCopies({ copies, counts }: Statement): boolean {
   return counts.length > 0 && !Number.isNaN(copies)
 }
 
-/** Like `keyspacesIn`, but with each statement, and only from the CQL that a command or an image gives to cqlsh. */
+/** The statements in the CQL that a command or an image may give to cqlsh. */
 export function sentKeyspaces(_all: string, workloads: readonly Configuration[]): Statement[] {
   return workloads.flatMap((one) =>
     statementsIn({ text: sentCql(one), scriptVariables: one.scriptVariables }),
@@ -120,7 +104,7 @@ function sentCql(config: Configuration): string {
 }
 
 /** The files that Bitnami's entry point finds, also in subfolders. Docker's image looks for none. */
-function initFilesOf(pod: PodConfig): ConfigFile[] {
+export function initFilesOf(pod: PodConfig): ConfigFile[] {
   const isServer = pod.isBitnami && pod.images.some((image) => SERVER_IMAGE.test(image))
   const isOff = pod.variables.some(
     (one) =>
@@ -142,7 +126,7 @@ export function statementsIn({
     .replaceAll('\\', '')
     .replaceAll(WHOLE_MAP, (reference) => expanded(reference, variables))
     .matchAll(STATEMENT)
-  return Array.from(matches, ([, verb = '', name = '', replication = '']) => {
+  return Array.from(matches, ([whole, verb = '', name = '', replication = '']) => {
     const [, strategy = ''] = CLASS.exec(replication) ?? []
     const counts = Array.from(
       replication.replace(CLASS, '').matchAll(COUNT),
@@ -157,6 +141,7 @@ export function statementsIn({
         nameIn(key, variables),
       ),
       isAlter: verb.toUpperCase() === 'ALTER',
+      ...(/^\w+\s+\w+\s+IF\s+EXISTS\b/i.test(whole) && { mayMiss: true as const }),
     }
   })
 }

@@ -23,7 +23,7 @@ import {
 } from './token-ring.ts'
 import { listOf } from '../../../base/std/list-of.ts'
 import type { SchemaFile } from '../../../discovery/topology/schema-file.ts'
-import { keyspacesOfFiles, replicationOf, unreadReplication } from './in-files.ts'
+import { keyspacesOfFiles, mayBeReplaced, replicationOf, unreadReplication } from './in-files.ts'
 
 export const AUTH_KEYSPACE = 'system_auth'
 
@@ -68,7 +68,16 @@ export interface JudgedKeyspaces {
  */
 export function judgeKeyspaces(facts: KeyspaceFacts): JudgedKeyspaces {
   const { ring, setup, loginLevel, consistency: level = 'QUORUM' } = facts
-  const ofFiles = keyspacesOfFiles(facts.schemas ?? [], [...facts.keyspaces.keys()])
+  const inFiles = keyspacesOfFiles(facts.schemas ?? [], [...facts.keyspaces.keys()])
+  // The database must not fail for a replication that it may no longer have.
+  const unsure = inFiles.filter(
+    ({ doubtedBy, statement }) => doubtedBy && statement && statement.copies < REPLICATION_FACTOR,
+  )
+  const ofFiles = inFiles.filter((one) => !unsure.includes(one))
+  const replaced = (facts.replication ? [] : unsure).map(
+    ({ name, path, doubtedBy = '' }) =>
+      `${path} gives keyspace ${name} few replicas. ${mayBeReplaced(doubtedBy)} Set databases.${setup}.replication.`,
+  )
   const all: NamedReplication[] = [
     ...facts.keyspaces,
     ...ofFiles.flatMap(({ name, path, statement }) =>
@@ -133,7 +142,7 @@ export function judgeKeyspaces(facts: KeyspaceFacts): JudgedKeyspaces {
     weakest,
     conditions,
     assumes,
-    doubts: [...unread, ...empty, ...own.doubts, ...(auth?.doubts ?? [])],
+    doubts: [...unread, ...replaced, ...empty, ...own.doubts, ...(auth?.doubts ?? [])],
   }
 }
 

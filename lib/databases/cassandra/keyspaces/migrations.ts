@@ -2,10 +2,11 @@
 import { basename, dirname } from 'node:path'
 
 const VERSION = /^[vu]?(\d+(?:[._-]\d+)*)/i
+const BY_NUMBERS = new Intl.Collator('en', { numeric: true })
 const UNDO = /^u\d|[._-](down|undo|rollback|revert)\./i
 /** A file with such a word may never run in production. */
 const OPTIONAL =
-  /(?<![a-z])(dev(elopment)?|local|test(ing|s)?|ci|qa|uat|stag(e|ing)|(pre|non)-?prod|sandbox|demo|teardown)(?![a-z])/gi
+  /(?<![a-z])(dev(elopment)?|local|test(ing|s)?|ci|qa|uat|stag(e|ing)|(pre|non)-?prod|sandbox|demo|teardown|clean-?up|reset)(?![a-z])/gi
 /** The headings of sql-migrate, goose, dbmate, Play, MyBatis and Pillar. */
 const HEADING =
   /^[ \t]*(?:--|\/\/|#)[ \t-]*(?:(?:\+(?:migrate|goose)[ \t]+|migrate:|!|\/\/[ \t]*@)(?:up|down|undo)s?\b|(?:up|down):[ \t]*$)/gim
@@ -23,7 +24,7 @@ function versionOf(path: string): string {
 }
 
 function byVersion(a: string, b: string): number {
-  return versionOf(a).localeCompare(versionOf(b), 'en', { numeric: true })
+  return BY_NUMBERS.compare(versionOf(a), versionOf(b))
 }
 
 function areOfOneSeries(a: string, b: string): boolean {
@@ -36,10 +37,10 @@ function mayUndo(path: string): boolean {
 
 /** Leaves out each file that undoes another of its number. Alone, `3_scale_down.cql` is a step forward. */
 export function forwardInOrder<T extends { readonly path: string }>(files: readonly T[]): T[] {
-  const hasTwin = (undo: string): boolean =>
-    files.some(
-      ({ path }) => !mayUndo(path) && areOfOneSeries(path, undo) && byVersion(path, undo) === 0,
-    )
+  const numberOf = (path: string): string =>
+    `${dirname(path)}/${versionOf(path).replaceAll(/\b0+(?=\d)/g, '')}`
+  const forward = new Set(files.flatMap(({ path }) => (mayUndo(path) ? [] : numberOf(path))))
+  const hasTwin = (undo: string): boolean => versionOf(undo) !== '' && forward.has(numberOf(undo))
   return files
     .filter(({ path }) => !mayUndo(path) || !hasTwin(path))
     .toSorted((a, b) => byVersion(a.path, b.path) || a.path.localeCompare(b.path, 'en'))

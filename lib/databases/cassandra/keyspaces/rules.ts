@@ -16,24 +16,25 @@ import {
 } from './in-scripts.ts'
 import { replicationCql } from './replication.ts'
 import { developmentMark, type SchemaScript } from '../../../discovery/topology/schema-file.ts'
-import { type FileKeyspace, unreadReplication } from './in-files.ts'
+import { type FileKeyspace, mayBeReplaced, unreadReplication } from './in-files.ts'
 import { keyspacesOf, states } from './schema.ts'
 
 export const KEYSPACE_REPLICATION: Rule = {
   id: 'keyspace-replication',
   severity: 'high',
   isDoubt: true,
+  doubtsUnread: true,
   isSurveyOnly: true,
   summary:
-    'A keyspace has fewer than three replicas, has a number whose QUORUM needs every zone, or ignores racks. Low if it names a datacenter in which no node was seen, or if a schema file hides the number. A survey sees only the CQL of Jobs, pods and files; a run asks Cassandra too.',
+    'A keyspace has fewer than three replicas, has a number whose QUORUM needs every zone, or ignores racks. Low if it names a datacenter in which no node was seen, if a schema file hides the number, or if a statement that may not run would mend it. A survey sees only the CQL of Jobs, pods and files; a run asks Cassandra too.',
   find(subject) {
     if (zonesOf(subject.servers).length < 2) return []
     const { ofScripts, ofFiles } = keyspacesOf(subject)
     const isRepeat = ({ statement }: FileKeyspace): boolean =>
-      statement !== undefined && ofScripts.some((one) => states(statement, one))
+      statement !== undefined && ofScripts.some((one) => !one.doubtedBy && states(statement, one))
     return [
-      ...ofScripts.flatMap(({ script, ...keyspace }) =>
-        findWeakness(keyspace, subject, script.title).map((one) => ({
+      ...ofScripts.flatMap(({ script, doubtedBy, ...keyspace }) =>
+        findWeakness(keyspace, subject, script.title, doubtedBy).map((one) => ({
           ...one,
           object: script.object,
         })),
@@ -52,21 +53,34 @@ function findUnreadStray({ config, title, object }: SchemaScript): Finding[] {
 }
 
 function findInFile(keyspace: FileKeyspace, subject: Subject): Finding[] {
-  const { path, statement } = keyspace
+  const { path, statement, doubtedBy } = keyspace
   const unread: Finding = {
     severity: 'low',
     reason: unreadReplication(keyspace),
     fix: 'Give zonefall the file as production runs it, with a number for each datacenter.',
   }
-  return (statement ? findWeakness(statement, subject, path) : [unread]).map((finding) => ({
-    ...finding,
-    reason: `${finding.reason} If production doesn't use that file, begin it with the line "${developmentMark(path)}".`,
-  }))
+  return (statement ? findWeakness(statement, subject, path, doubtedBy) : [unread]).map(
+    (finding) => ({
+      ...finding,
+      reason: `${finding.reason} If production doesn't use that file, begin it with the line "${developmentMark(path)}".`,
+    }),
+  )
 }
 
-function findWeakness(keyspace: Keyspace, subject: Subject, script: string): Finding[] {
-  const weakness = weaknessOf(withoutUnusedDefault(keyspace, subject), subject)
-  if (weakness === undefined) return findUnknownDatacenter(keyspace, subject, script)
+function findWeakness(
+  keyspace: Keyspace,
+  subject: Subject,
+  script: string,
+  doubtedBy: string | undefined,
+): Finding[] {
+  const used = withoutEmpty(withoutUnusedDefault(keyspace, subject))
+  const weakness = weaknessOf(used, subject)
+  if (weakness === undefined) return findUnknownDatacenter(withoutEmpty(keyspace), subject, script)
+  if (doubtedBy !== undefined) {
+    const reason = `${script} gives keyspace ${keyspace.name} ${weakness}. ${mayBeReplaced(doubtedBy)}`
+    const fix = `Create the keyspace with the replication that it needs. Check what it has now:\nDESCRIBE KEYSPACE ${keyspace.name};`
+    return [{ severity: 'low', reason, fix }]
+  }
   const result =
     keyspace.copies === 0
       ? 'It can store no rows.'
@@ -94,6 +108,16 @@ function withoutUnusedDefault(keyspace: Keyspace, subject: Subject): Keyspace {
   const counts = named.map(({ count }) => count)
   const copies = counts.reduce((sum, count) => sum + count, 0)
   return { ...keyspace, keys: named.map(({ key }) => key), counts, copies }
+}
+
+/** A datacenter with 0 replicas has no part in the keyspace. */
+function withoutEmpty(keyspace: Keyspace): Keyspace {
+  const { keys, counts } = keyspace
+  return {
+    ...keyspace,
+    keys: keys.filter((_, at) => counts[at] !== 0),
+    counts: counts.filter(Boolean),
+  }
 }
 
 /** Cassandra refuses such a keyspace, or puts no copies there. But the datacenter may run elsewhere. */

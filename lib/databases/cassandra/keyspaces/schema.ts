@@ -1,5 +1,6 @@
 import { isDeepStrictEqual } from 'node:util'
 import type { Configuration } from '../../../discovery/server-config/configuration.ts'
+import { distinctBy } from '../../../discovery/topology/assumed-pools.ts'
 import { addressesAnother } from '../../../discovery/topology/belongings.ts'
 import type { Subject } from '../../../discovery/topology/rule.ts'
 import type { SchemaFormat } from '../../../discovery/topology/system.ts'
@@ -14,12 +15,14 @@ import {
 } from './in-files.ts'
 import {
   hasKeyspaces,
+  hasKnownCopies,
   type Keyspace,
-  keyspacesIn,
   type Statement,
   statementsIn,
   storedName,
 } from './in-scripts.ts'
+import { type Certainty, keyspacesLeft, type Step } from './evaluate.ts'
+import { type Sending, sendingAmong } from './sending.ts'
 import { UNNEEDED_KEYSPACES } from './system-keyspaces.ts'
 import { type SchemaScript, scriptOf } from '../../../discovery/topology/schema-file.ts'
 
@@ -42,6 +45,12 @@ export const CQL_SCHEMA: SchemaFormat = {
 
 interface ScriptKeyspace extends Keyspace {
   readonly script: SchemaScript
+  /** The workload with a statement that may replace this one. */
+  readonly doubtedBy: string | undefined
+}
+
+interface ScriptStep extends Step, Sending {
+  readonly script: SchemaScript
 }
 
 /** The keyspaces that a ring gets from the scripts of pods, and from schema files. */
@@ -62,15 +71,40 @@ export function keyspacesOf(ring: Subject): {
   return { ofScripts, ofFiles: keyspacesOfFiles(ring.schemas ?? [], deployed) }
 }
 
+/** Those whose numbers are unknown are left out. */
 function keyspacesOfScripts(scripts: readonly SchemaScript[]): ScriptKeyspace[] {
-  const statements = scripts.flatMap((script) =>
-    statementsIn(script.config).map((statement) => ({ script, statement })),
+  const sendingOf = sendingAmong(scripts.map(({ config }) => config))
+  const steps = scripts
+    .flatMap((script) =>
+      statementsIn(script.config).map((statement): ScriptStep => ({
+        verb: statement.isAlter ? 'ALTER' : 'CREATE',
+        name: storedName(statement.name),
+        statement: hasKnownCopies(statement) ? statement : undefined,
+        script,
+        ...sendingOf(statement, script.config),
+      })),
+    )
+    .toSorted(
+      (a, b) => Number(a.verb === 'ALTER') - Number(b.verb === 'ALTER') || a.order - b.order,
+    )
+  // A script's variable repeats its statement.
+  const distinct = distinctBy(steps, ({ name, verb, statement, script }) => [
+    name,
+    verb,
+    statement,
+    script.object,
+  ])
+  return keyspacesLeft(distinct, follows).flatMap(({ statement, script, doubtedBy }) =>
+    statement ? { ...statement, script, doubtedBy: doubtedBy?.script.title } : [],
   )
-  const configs = scripts.map(({ config }) => config)
-  return keyspacesIn('', configs).flatMap((keyspace) => {
-    const source = statements.find(({ statement }) => states(statement, keyspace))
-    return source ? { ...keyspace, script: source.script } : []
-  })
+}
+
+/** Workloads run in any order. But an ALTER fails until its keyspace exists, and Kubernetes repeats what has failed. */
+function follows(later: ScriptStep, earlier: ScriptStep): Certainty {
+  if (later.script === earlier.script && earlier.order >= 0 && later.order >= 0)
+    return later.order > earlier.order ? 'certain' : 'none'
+  if (earlier.verb === 'ALTER') return 'none'
+  return later.statement?.mayMiss ? 'possible' : 'certain'
 }
 
 export function states(statement: Statement, { name, copies, isSimple, keys }: Keyspace): boolean {

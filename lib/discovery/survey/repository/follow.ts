@@ -2,7 +2,7 @@ import { dirname, join, relative, resolve } from 'node:path'
 import { shellWord } from '../../../base/std/shell-word.ts'
 import type { ManifestObject } from '../../../cluster/manifests/manifest-object.ts'
 import { isChart } from '../../../cluster/manifests/read/helm.ts'
-import { listAt, recordAt, textAt } from '../../../base/std/fields.ts'
+import { listAt } from '../../../base/std/fields.ts'
 import { fluxCommand, type Install, installsOf } from './gitops.ts'
 import {
   type Kustomization,
@@ -10,7 +10,8 @@ import {
   Kustomizations,
   withIncluded,
 } from './kustomization.ts'
-import { isSops } from '../../../cluster/manifests/read/encrypted.ts'
+import { type FluxVariables, fluxVariables } from './flux-variables.ts'
+import { OtherTools } from './other-tools.ts'
 import { type Release, releaseOf, releasesOfKustomization } from './releases.ts'
 import { readChart, readInstalledChart, type RenderedChart } from './render-chart.ts'
 import { KustomizationRenderer, withMetadata } from './render-kustomization.ts'
@@ -22,13 +23,20 @@ import {
   type Repository,
 } from '../../../cluster/manifests/repository/repository.ts'
 import type { Scratch } from '../../../cluster/manifests/repository/scratch.ts'
-import { fileOf, type Source } from '../../../cluster/manifests/repository/source.ts'
+import {
+  fileOf,
+  type Source,
+  type SourceObject,
+  type Variable,
+} from '../../../cluster/manifests/repository/source.ts'
 import { substitute } from '../../../cluster/manifests/repository/variables.ts'
 
 export interface Interests {
   /** Whether an object may be a database, or become one by a patch. */
   readonly isDatabase: (one: ManifestObject) => boolean
   readonly isDatabaseRelease: (release: Release) => boolean
+  /** The title of a known database that a text mentions. */
+  readonly databaseMentionedIn: (text: string) => string | undefined
 }
 
 interface Added {
@@ -47,6 +55,7 @@ interface Target {
 /** Collects sources, and follows the objects of Flux and Argo CD in them to the folders that they install. */
 export class Follower {
   readonly kustomizations: Kustomizations
+  readonly otherTools: OtherTools
   /** The files and folders that are part of a source by now. */
   readonly reached = new Set<string>()
   readonly #repository: Repository
@@ -66,6 +75,7 @@ export class Follower {
   ) {
     this.#repository = repository
     this.#scratch = scratch
+    this.otherTools = new OtherTools(repository)
     this.kustomizations = new Kustomizations(repository)
     const isOfInterest = (install: Install): boolean =>
       install.path !== undefined ||
@@ -125,7 +135,7 @@ export class Follower {
   }
 
   async addKustomization(top: Kustomization): Promise<void> {
-    await this.add(withDefaults(await this.render(top)), { folder: top.folder })
+    await this.add(this.withDefaults(await this.render(top)), { folder: top.folder })
   }
 
   async addChart(folder: string, namespace: string | undefined): Promise<void> {
@@ -134,14 +144,30 @@ export class Follower {
       folder,
       namespace === undefined ? {} : { namespace },
     )
-    const source = { ...this.takeChart(folder, chart), assumes: "the chart's own values" }
-    await this.add(source, { folder })
+    await this.add(this.takeChart(folder, chart, { hasValues: false }), { folder })
   }
 
-  takeChart(folder: string, { source, releases }: RenderedChart): Source {
+  /** @param hasValues unset if it was rendered with its own values only */
+  takeChart(
+    folder: string,
+    { source, releases }: RenderedChart,
+    { hasValues, isNamed = false }: { readonly hasValues: boolean; readonly isNamed?: boolean },
+  ): Source {
     this.reached.add(folder)
     this.#releases.push(...releases)
-    return source
+    if (source.objects.length === 0) return source
+    const unapplied = [
+      ...(source.unapplied ?? []),
+      ...(isNamed && hasValues ? [] : this.otherTools.installersOf(folder)),
+      ...(hasValues ? [] : this.otherTools.valuesIn(folder)),
+    ]
+    return { ...source, ...(unapplied.length > 0 && { unapplied }) }
+  }
+
+  /** Gives variables their defaults, in a source that nothing is known to install. */
+  withDefaults(source: Source): Source {
+    const objects = source.objects.map((one) => substitute(one))
+    return { ...source, objects, unsettled: (variable) => this.otherTools.setterOf(variable) }
   }
 
   async render(top: Kustomization): Promise<Source> {
@@ -169,31 +195,45 @@ export class Follower {
     const { folder } = target
     if (this.#repository.isExcluded(folder) || installsItself(install, folder)) return
     const chain = chainOf(parent)
-    const values =
-      install.postBuild === undefined ? undefined : this.#valuesOf(install.postBuild, chain)
+    const variables =
+      install.postBuild === undefined ? undefined : this.#variablesOf(install, chain)
     const { by, ...settings } = install
-    const key = JSON.stringify([folder, by.origin, settings, [...(values ?? [])]])
+    const key = JSON.stringify([folder, by.origin, settings, [...(variables?.values ?? [])]])
     if (this.#followed.has(key) || chain.some((one) => one.folder === folder)) return
     this.#followed.add(key)
     const source = isChart(folder)
       ? this.takeChart(
           folder,
-          await readInstalledChart(this.#repository, this.#scratch, install, target),
+          await readInstalledChart(this.#repository, this.#scratch, install, target, parent.source),
+          { hasValues: true },
         )
-      : await this.#renderInstalled(install, folder, values)
+      : await this.#renderInstalled(install, folder, variables)
     const { namespace } = install
     const objects = source.objects.map((one) =>
       namespace === undefined || one.object.metadata.namespace
         ? one
         : withMetadata(one, { namespace }),
     )
-    await this.add({ ...source, objects }, { parent, install, folder })
+    // The installing object may have got a default in place of a value.
+    const inherited = (isChart(folder) ? variablesIn(by) : []).flatMap((one) =>
+      one.assumed === null
+        ? {
+            reason: `${by.origin} has the variable \${${one.name}}, which has no value.`,
+            path: fileOf(by.origin),
+          }
+        : (parent.source.unsettled?.(one) ?? []),
+    )
+    const unapplied = [...(source.unapplied ?? []), ...inherited]
+    await this.add(
+      { ...source, objects, ...(unapplied.length > 0 && { unapplied }) },
+      { parent, install, folder },
+    )
   }
 
   async #renderInstalled(
     install: Install,
     folder: string,
-    values: ReadonlyMap<string, string> | undefined,
+    variables: FluxVariables | undefined,
   ): Promise<Source> {
     const changes = Object.entries(install.kustomize ?? {}).filter(
       ([, value]) => [value ?? []].flat().length > 0,
@@ -209,7 +249,10 @@ export class Follower {
       ),
     }))
     const rendered = await this.render(top)
-    const source = { ...rendered, objects: rendered.objects.map((one) => substitute(one, values)) }
+    const { values, ...told } = variables ?? {}
+    const source = values
+      ? { ...rendered, ...told, objects: rendered.objects.map((one) => substitute(one, values)) }
+      : this.withDefaults(rendered)
     if (changes.length === 0 && values === undefined) return source
     const isFlux = install.by.object.kind === 'Kustomization'
     const command = isFlux
@@ -234,22 +277,15 @@ export class Follower {
     return [...new Set(parts)].map((path) => relative(folder, path))
   }
 
-  /** The variables of `postBuild`. A ConfigMap counts if a parent has it, or if only one has its name. */
-  #valuesOf(postBuild: unknown, chain: readonly Added[]): Map<string, string> {
-    const maps = listAt(postBuild, 'substituteFrom').map((from) => {
-      const key = `${textAt(from, 'kind')} ${textAt(from, 'name')}`
-      if (!key.startsWith('ConfigMap ')) return {}
-      const known = [...(this.#known.get(key) ?? [])]
-      const found =
-        chain.flatMap(({ source }) => source.objects).find((one) => keyOf(one) === key) ??
-        (known.length === 1 ? known[0] : undefined)
-      return isSops(found?.object) ? {} : recordAt(found?.object, 'data')
+  #variablesOf(install: Install, chain: readonly Added[]): FluxVariables {
+    const applied = chain.flatMap(({ source }) => source.objects)
+    const beside = applied.flatMap(installsOf).flatMap((one) => this.targetOf(one)?.folder ?? [])
+    return fluxVariables(install, {
+      applied: (key) => applied.find((one) => keyOf(one) === key),
+      known: (key) => [...(this.#known.get(key) ?? [])],
+      isBeside: ({ origin }) =>
+        beside.some((folder) => isWithin(realPath(resolve(fileOf(origin))) ?? '', folder)),
     })
-    const entries = [...maps, recordAt(postBuild, 'substitute')].flatMap((one) =>
-      Object.entries(one),
-    )
-    const texts = entries.map(([name, value]) => [name, String(value)] as const)
-    return new Map(texts.filter(([, value]) => !value.includes('${')))
   }
 
   #find(kind: string, name: string): ManifestObject | undefined {
@@ -262,9 +298,8 @@ export function installsItself({ by }: Install, folder: string): boolean {
   return isWithin(realPath(resolve(fileOf(by.origin))) ?? '', folder)
 }
 
-/** Gives variables their defaults, in a source that nothing is known to install. */
-export function withDefaults(source: Source): Source {
-  return { ...source, objects: source.objects.map((one) => substitute(one)) }
+function variablesIn({ variables = [] }: SourceObject): readonly Variable[] {
+  return variables.filter(({ field }) => /\.(values|helm)\b/.test(field))
 }
 
 function chainOf(added: Added | undefined): Added[] {

@@ -3,17 +3,12 @@ import { basename, dirname, resolve } from 'node:path'
 import { PreflightError } from '../../../base/model/errors.ts'
 import { shellWord } from '../../../base/std/shell-word.ts'
 import type { ManifestObject } from '../../../cluster/manifests/manifest-object.ts'
-import {
-  isManifest,
-  noObjectIn,
-  readObjects,
-  withoutRepeats,
-} from '../../../cluster/manifests/manifests.ts'
+import { noObjectIn, readObjects, withoutRepeats } from '../../../cluster/manifests/manifests.ts'
 import { isChart } from '../../../cluster/manifests/read/helm.ts'
 import { KUSTOMIZATION_FILES } from '../../../cluster/manifests/read/kustomize.ts'
-import { Follower, installsItself, type Interests, withDefaults } from './follow.ts'
+import { Follower, installsItself, type Interests } from './follow.ts'
 import { installsOf } from './gitops.ts'
-import { distinct, type Group, groupFiles, type Piece, withNamespaces } from './group-files.ts'
+import { distinct, groupFiles, type Piece, withNamespaces } from './group-files.ts'
 import {
   isComponent,
   isPatch,
@@ -21,6 +16,7 @@ import {
   kustomizationFile,
   withIncluded,
 } from './kustomization.ts'
+import { type NamedPiece, sourceOfGroup } from './plain-source.ts'
 import { type Release, releasesOfHelmfile } from './releases.ts'
 import { readChart } from './render-chart.ts'
 import {
@@ -32,12 +28,7 @@ import {
   type RepositoryOptions,
 } from '../../../cluster/manifests/repository/repository.ts'
 import { Scratch } from '../../../cluster/manifests/repository/scratch.ts'
-import {
-  invalid,
-  type LeftOut,
-  type Source,
-  type SourcePath,
-} from '../../../cluster/manifests/repository/source.ts'
+import { invalid, type LeftOut, type Source } from '../../../cluster/manifests/repository/source.ts'
 
 export interface ReadOptions extends RepositoryOptions, Interests {
   readonly isSchema?: (path: string) => boolean
@@ -79,13 +70,6 @@ export async function readRepository(
   } finally {
     scratch.remove()
   }
-}
-
-interface NamedPiece extends Piece {
-  /** Whether the user named it or its folder. */
-  readonly isNamed: boolean
-  /** Set if it was rendered. */
-  readonly source?: Source
 }
 
 class Reader {
@@ -142,6 +126,8 @@ class Reader {
     )
     const releases = [...follower.releases, ...helmfiles]
     this.#refuseEmpty()
+    const allCharts = [...charts, ...this.#named.filter(isChart)]
+    follower.otherTools.nameUnread(this.#options.databaseMentionedIn, allCharts, releases)
     const schemas = [...new Set([...this.#namedSchemas, ...repository.schemaFiles])]
       .toSorted()
       .map((file) => ({
@@ -225,6 +211,7 @@ class Reader {
         source = this.#follower.takeChart(
           path,
           await readChart(this.#repository, path, options, true),
+          { hasValues: values.length > 0, isNamed: true },
         )
       } else if (isFolder(folder) && kustomizationFile(folder))
         source = await this.#renderNamed(folder)
@@ -232,7 +219,7 @@ class Reader {
         this.#follower.reached.add(path)
         pieces.push({ path, objects: this.#repository.read(path, true).objects, isNamed: true })
       }
-      if (source?.isGuess) await this.#follower.add(withDefaults(source))
+      if (source?.isGuess) await this.#follower.add(this.#follower.withDefaults(source))
       else if (source)
         pieces.push({
           path: resolve(folder, '(rendered)'),
@@ -262,7 +249,7 @@ class Reader {
       const source = await this.#follower.render(top)
       const gaps = withIncluded(top).flatMap((one) => one.gaps)
       const isIncomplete =
-        source.doubt !== undefined || gaps.some(({ kind }) => kind === 'external')
+        source.unapplied !== undefined || gaps.some(({ kind }) => kind === 'external')
       const isEmpty = source.objects.length + gaps.length + top.helmCharts.length === 0
       if ((isIncomplete && !source.isGuess) || isEmpty)
         this.#repository.leaveOut(invalid(name, error))
@@ -325,59 +312,8 @@ class Reader {
     const byFolder = Map.groupBy(pieces, ({ path }) => dirname(path))
     for (const group of groupFiles(pieces))
       await this.#follower.add(
-        withDefaults({ ...this.#sourceOf(group), paths: this.#pathsOf(group, byFolder) }),
+        this.#follower.withDefaults(sourceOfGroup(group, byFolder, this.#repository, this.#named)),
       )
-  }
-
-  /** A run reads all files of a folder, so a folder with alternatives is given file by file. */
-  #pathsOf(
-    { pieces }: Group<NamedPiece>,
-    all: ReadonlyMap<string, readonly Piece[]>,
-  ): SourcePath[] {
-    const pathOf = (path: string, some: readonly NamedPiece[]): SourcePath => {
-      const args = some[0]?.source?.args ?? [this.#repository.nameOf(path)]
-      return {
-        args: args.length > 0 ? args : ['PATH'],
-        objects: some.flatMap(({ objects }) => objects),
-        isNamed: this.#named.length > 1 && some.some(({ isNamed }) => isNamed),
-      }
-    }
-    return [...Map.groupBy(pieces, ({ path }) => dirname(path))].flatMap(([folder, some]) => {
-      const isPlain =
-        kustomizationFile(folder) === undefined &&
-        some.every(
-          ({ path, source }) =>
-            !source && isManifest(basename(path)) && !this.#named.includes(path),
-        )
-      return isPlain && some.length === all.get(folder)?.length
-        ? [
-            {
-              ...pathOf(folder, some),
-              isPlainFolder: true as const,
-              hasSkippedFile: this.#repository.hasSkippedFile(folder),
-            },
-          ]
-        : some.map((piece) => pathOf(piece.path, [piece]))
-    })
-  }
-
-  #sourceOf({ path, pieces, borrowed }: Group<NamedPiece>): Source {
-    const objects = distinct([...pieces.flatMap((piece) => piece.objects), ...borrowed])
-    const [only] = pieces.length === 1 ? pieces : []
-    if (only?.source) return { ...only.source, objects }
-    const doubt = pieces.find(({ source }) => source?.doubt)?.source?.doubt
-    const isNamed = pieces.every((piece) => piece.source ?? this.#named.includes(piece.path))
-    const args = pieces.map((piece) => piece.source?.args ?? [this.#repository.nameOf(piece.path)])
-    return {
-      name: this.#repository.nameOf(isNamed && only ? only.path : path),
-      objects,
-      ...(isNamed && {
-        args: args
-          .flatMap((some) => ['--manifests', ...(some.length > 0 ? some : ['PATH'])])
-          .slice(1),
-      }),
-      ...(doubt !== undefined && { doubt }),
-    }
   }
 
   #hasNoRepeats({ path, objects, source }: NamedPiece): boolean {

@@ -74,8 +74,8 @@ export function releaseOf(
   const chart = install.chart ?? textAt(origin, 'spec.chart') ?? path
   const version =
     install.version ?? textAt(origin, 'spec.ref.tag') ?? textAt(origin, 'spec.ref.semver')
-  const { kind = '', metadata } = by.object
-  const { inline, field = '', files = [], set = [], elsewhere = [] } = helm ?? {}
+  const { kind = '' } = by.object
+  const { inline, files = [], set = [], elsewhere = [] } = helm ?? {}
   const isChart =
     path === undefined ||
     kind === 'HelmRelease' ||
@@ -86,22 +86,11 @@ export function releaseOf(
     ...(path === undefined ? chartWords(chart, url, version) : [join('checkout', path)]),
     ...(namespace === undefined ? [] : ['--namespace', namespace]),
     ...files.flatMap((file) => (file.startsWith('/') ? ['--values', join(root, file)] : [])),
-    ...(inline === undefined ? [] : ['--values', '-']),
   ]
   // Argo CD keeps the URL of a repository in a Secret, but the command needs it.
   for (const word of [url, ...words]) addPublicName(word)
-  const read = (wanted: string, flags = ''): string => {
-    const query = `select(.kind == "${kind}" and .metadata.name == ${JSON.stringify(metadata.name)}) | ${wanted}`
-    return source.command === undefined
-      ? `yq ${flags}${shellWord(query)} ${shellWord(fileOf(by.origin))}`
-      : `${source.command} | yq ${flags}${shellWord(query)}`
-  }
-  const helmArguments = [
-    ...words.map(shellWord),
-    ...set.map((one) => printedParameter(one, set, (wanted) => read(wanted, '-r '))),
-  ]
   const render = isChart
-    ? `${inline === undefined ? '' : `${read(field)} | `}helm template ${helmArguments.join(' ')}`
+    ? helmCommand(install, source, words)
     : `kubectl kustomize ${shellWord(join('checkout', path))}`
   const shown = chart ?? (url === 'URL' ? sourceRef?.name : url) ?? name
   return {
@@ -117,6 +106,32 @@ export function releaseOf(
     lacks: [...elsewhere, ...files.filter((file) => !file.startsWith('/'))],
     unreadAccepted: reasonToAccept(by.object),
   }
+}
+
+/**
+ * The command that renders a chart with the values that its installing object has in itself.
+ *
+ * @param source has that object
+ * @param words the arguments of `helm template` without those values
+ */
+export function helmCommand(
+  { by, helm }: Install,
+  source: Pick<Source, 'command'>,
+  words: readonly string[],
+): string {
+  const { kind = '', metadata } = by.object
+  const { inline, field = '', set = [] } = helm ?? {}
+  const read = (wanted: string, flags = ''): string => {
+    const query = `select(.kind == "${kind}" and .metadata.name == ${JSON.stringify(metadata.name)}) | ${wanted}`
+    return source.command === undefined
+      ? `yq ${flags}${shellWord(query)} ${shellWord(fileOf(by.origin))}`
+      : `${source.command} | yq ${flags}${shellWord(query)}`
+  }
+  const all = [
+    ...[...words, ...(inline === undefined ? [] : ['--values', '-'])].map(shellWord),
+    ...set.map((one) => printedParameter(one, set, (wanted) => read(wanted, '-r '))),
+  ]
+  return `${inline === undefined ? '' : `${read(field)} | `}helm template ${all.join(' ')}`
 }
 
 function chartWords(chart: string | undefined, url: string, version: string | undefined): string[] {

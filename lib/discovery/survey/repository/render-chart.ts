@@ -11,10 +11,15 @@ import {
 } from '../../../cluster/manifests/read/helm.ts'
 import type { Install } from './gitops.ts'
 import { helmWords } from './parameters.ts'
-import { isLibraryChart, type Release, releasesOfChart } from './releases.ts'
+import { helmCommand, isLibraryChart, type Release, releasesOfChart } from './releases.ts'
 import { realPath, type Repository } from '../../../cluster/manifests/repository/repository.ts'
 import type { Scratch } from '../../../cluster/manifests/repository/scratch.ts'
-import { fileOf, invalid, type Source } from '../../../cluster/manifests/repository/source.ts'
+import {
+  fileOf,
+  invalid,
+  type Source,
+  type SourceObject,
+} from '../../../cluster/manifests/repository/source.ts'
 
 /** A chart that can't be rendered has no objects, but releases. */
 export interface RenderedChart {
@@ -71,9 +76,11 @@ export async function readChart(
 export async function readInstalledChart(
   repository: Repository,
   scratch: Scratch,
-  { name, namespace, helm }: Install,
+  install: Install,
   { folder, root }: { readonly folder: string; readonly root: string },
+  parent: Source,
 ): Promise<RenderedChart> {
+  const { name, namespace, helm, by } = install
   const { inline, files = [], set = [], elsewhere = [] } = helm ?? {}
   const lacks = [...elsewhere]
   const values = files.flatMap((file) => {
@@ -82,6 +89,9 @@ export async function readInstalledChart(
     lacks.push(file)
     return []
   })
+  const args = [folder, ...values]
+    .map((path) => repository.nameOf(path))
+    .flatMap((path, at) => (at === 0 ? path : ['--values', path]))
   if (inline !== undefined) {
     const file = scratch.newPath()
     writeFileSync(file, typeof inline === 'string' ? inline : JSON.stringify(inline))
@@ -94,6 +104,27 @@ export async function readInstalledChart(
     ...(namespace !== undefined && { namespace }),
   }
   const { source, releases } = await readChart(repository, folder, options)
-  const doubt = lacks.length > 0 && { doubt: `Its chart was rendered without ${lacks.join(', ')}.` }
-  return { source: { name: source.name, objects: source.objects, args: [], ...doubt }, releases }
+  const rendered = { name: source.name, objects: source.objects }
+  if (lacks.length > 0) {
+    const reason = `Its chart was rendered without ${lacks.join(', ')}.`
+    const command = `npx zonefall survey -f ${[...args, '--values', 'FILE'].map(shellWord).join(' ')}`
+    const unapplied = [{ path: fileOf(by.origin), reason, command }]
+    return { source: { ...rendered, args: [], unapplied, noCommand: reason }, releases }
+  }
+  if (inline === undefined && set.length === 0) return { source: { ...rendered, args }, releases }
+  // The object in the file has only placeholders for what a generator or Flux fills in.
+  if (by.object.kind === 'ApplicationSet' || wasSubstituted(by)) {
+    const noCommand = `Its values are filled into ${by.origin}. Save them as a file, and name that with --values.`
+    return { source: { ...rendered, args: [], noCommand }, releases }
+  }
+  const words = [
+    options.name,
+    ...args,
+    ...(namespace === undefined ? [] : ['--namespace', namespace]),
+  ]
+  return { source: { ...rendered, command: helmCommand(install, parent, words) }, releases }
+}
+
+function wasSubstituted({ variables }: SourceObject): boolean {
+  return variables !== undefined
 }

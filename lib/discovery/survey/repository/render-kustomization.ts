@@ -54,9 +54,8 @@ export class KustomizationRenderer {
     const broken = all
       .flatMap(({ resources }) => [...resources.values()])
       .flatMap((file) => this.#repository.read(file).leftOut ?? [])
-    const lack =
-      gaps.find(({ isResource }) => !isResource) ??
-      [...gaps, ...broken].find(({ kind }) => kind === 'invalid')
+    const flaw = [...gaps, ...broken].find(({ kind }) => kind === 'invalid')
+    const lack = gaps.find(({ isResource }) => !isResource) ?? flaw
     const isRestricted = all.some(({ folder, resources, inputs }) =>
       [...resources.values(), ...inputs.values()].some((file) => !isWithin(file, folder)),
     )
@@ -66,7 +65,12 @@ export class KustomizationRenderer {
       name,
       objects,
       ...(!isRestricted && { args: [name] }),
-      ...(lack && { doubt: `A part of its kustomization was left out. ${lack.reason}` }),
+      ...(lack && {
+        unapplied: [
+          { path: lack.path, reason: `A part of its kustomization was left out. ${lack.reason}` },
+        ],
+      }),
+      ...(flaw && { noCommand: `Its kustomization is broken. ${flaw.reason}` }),
     }
     if (all.every(isPlain) && !hasRepeats(objects))
       return { ...source, ...(isRestricted && { command }) }
@@ -91,7 +95,12 @@ export class KustomizationRenderer {
         ? `The cause may be a part that was left out. ${remote.reason}`
         : `${command} | npx zonefall survey -f -`
       this.#repository.leaveOut(invalid(name, new PreflightError(message, { hint })))
-      return { name, objects, isGuess: true, doubt: `${name} could not be rendered.` }
+      return {
+        name,
+        objects,
+        isGuess: true,
+        unapplied: [{ path: name, reason: `${name} could not be rendered.` }],
+      }
     }
   }
 

@@ -1,0 +1,196 @@
+import { expect, test, vi } from 'vitest'
+import { stringify } from 'yaml'
+import { ring, workload } from '../../../test/benches/team-repository.ts'
+import { needsTool } from '../../base/std/testing/needs-tool.ts'
+import { answerOf, AT_RISK, CLEAR, configMap, type Files, UNREAD } from './testing/answers.ts'
+import { surveyOf } from './testing/of-repository.ts'
+import { exitCodeOf, postgres } from './testing/results.ts'
+
+vi.setConfig({ testTimeout: 120_000 })
+
+const flux = (name: string, path: string, more = {}) => ({
+  apiVersion: 'kustomize.toolkit.fluxcd.io/v1',
+  kind: 'Kustomization',
+  metadata: { name },
+  spec: { path, sourceRef: { kind: 'GitRepository', name: 'flux-system' }, ...more },
+})
+const from = (kind: string) => ({ postBuild: { substituteFrom: [{ kind, name: 'vars' }] } })
+const cluster = (name: string, size: string) => ({
+  [`clusters/${name}/sync.yaml`]: [
+    flux('settings', `./settings/${name}`),
+    flux('db', './apps', from('ConfigMap')),
+  ],
+  [`settings/${name}/vars.yaml`]: configMap('vars', { SIZE: size }),
+})
+
+test.for<[string, Files, string]>([
+  ['nothing sets it', {}, CLEAR],
+  ['a pipeline sets the same', { 'ci.yml': 'env:\n  SIZE: "3"' }, CLEAR],
+  ['a pipeline sets it', { 'ci.yml': 'env:\n  SIZE: "1"' }, UNREAD],
+  ['a script sets it', { 'deploy.sh': 'SIZE=1 envsubst < apps/db.yaml' }, UNREAD],
+  [
+    'two clusters set it',
+    { ...cluster('a', '3'), ...cluster('b', '1') },
+    'at-risk no-risk-found 1',
+  ],
+  [
+    'a Secret in the cluster may set it',
+    { 'c/sync.yaml': flux('db', './apps', from('Secret')) },
+    UNREAD,
+  ],
+  [
+    "Flux's ConfigMap lacks it",
+    { 'c/sync.yaml': [flux('db', './apps', from('ConfigMap')), configMap('vars', { A: '1' })] },
+    CLEAR,
+  ],
+])("a variable's default, if %s", async ([, files, answer]) => {
+  expect(await answerOf({ 'apps/db.yaml': postgres('orders', '${SIZE:=3}'), ...files })).toBe(
+    answer,
+  )
+})
+
+const CHART = {
+  'charts/db/Chart.yaml': { apiVersion: 'v2', name: 'db', version: '1.0.0' },
+  'charts/db/values.yaml': { count: 3 },
+  'charts/db/templates/db.yaml': stringify(postgres('orders', 'COUNT')).replace(
+    'COUNT',
+    '{{ .Values.count }}',
+  ),
+}
+const argo = (helm: object) => ({
+  'prod.yaml': { count: 3 },
+  'app.yaml': {
+    apiVersion: 'argoproj.io/v1alpha1',
+    kind: 'Application',
+    metadata: { name: 'db' },
+    spec: { source: { path: 'charts/db', helm } },
+  },
+})
+const ARGO = argo({ valueFiles: ['../../prod.yaml'] })
+const HELMFILE = { 'helmfile.yaml': 'releases:\n- name: a\n  chart: ./charts/db' }
+
+test.runIf(needsTool('helm')).for<[string, Files, string]>([
+  [
+    'a check in CI',
+    { 'ci.yml': 'run: helm lint charts/db', 'charts/db/ci/a-values.yaml': {} },
+    CLEAR,
+  ],
+  ['Argo CD', ARGO, CLEAR],
+  ['Argo CD and a helmfile', { ...ARGO, ...HELMFILE }, UNREAD],
+  ['a helmfile', HELMFILE, UNREAD],
+  ['Terraform', { 'a.tf': 'resource "helm_release" "a" {\n chart = "../charts/db" }' }, UNREAD],
+  ['a script', { 'a.sh': 'helm upgrade a \\\n charts/db --set count=1' }, UNREAD],
+  ['a kustomization', { 'kustomization.yaml': { helmCharts: [{ name: 'db' }] } }, UNREAD],
+  ['more values', { 'charts/db/values-prod.yaml': { count: 1 } }, UNREAD],
+])('a sound chart beside %s', async ([, files, answer]) => {
+  expect(await answerOf({ ...CHART, ...files })).toBe(answer)
+})
+
+test.runIf(needsTool('helm')).for<[Files, object]>([
+  [ARGO, { run: expect.stringMatching(/run --manifests \S+charts\/db --values \S+prod\.yaml$/) }],
+  [
+    argo({ valuesObject: { count: 5 } }),
+    {
+      run: expect.stringMatching(
+        /^yq .* \| helm template db .* --values - \| npx zonefall run --manifests -$/,
+      ),
+    },
+  ],
+  [
+    argo({ valueFiles: ['absent.yaml'] }),
+    { noCommand: 'Its chart was rendered without absent.yaml.' },
+  ],
+])("the command for a chart has its installer's values: %#", async ([files, command]) => {
+  expect((await surveyOf({ ...CHART, ...files })).databases).toMatchObject([command])
+})
+
+test("the command leaves out a stranger in the database's folder, and a broken kustomization gets none", async () => {
+  const stranger = workload('Job', 'topics', { image: 'busybox' })
+  const [plain] = (await surveyOf({ 'k8s/db.yaml': ring(), 'k8s/topics.yaml': stranger })).databases
+  expect(plain?.run).toMatch(/--manifests \S+k8s\/db\.yaml$/)
+  const files = {
+    'a/db.yaml': ring(),
+    'a/kustomization.yaml': { resources: ['db.yaml', 'absent.yaml'] },
+  }
+  const [broken] = (await surveyOf(files)).databases
+  expect([broken?.run, broken?.noCommand]).toEqual([
+    undefined,
+    expect.stringContaining('absent.yaml'),
+  ])
+})
+
+test.for<[string, unknown, number]>([
+  ['a.tf', 'resource "helm_release" "a" { chart = "cassandra" }', 3],
+  ['a.tf', '# It is for cassandra.\nresource "aws_vpc" "cluster" { name = "server" }', 0],
+  ['a.jsonnet', "{ image: 'postgres:17' }", 3],
+  ['a.sh', 'helm install a bitnami/mariadb', 3],
+  ['a.sh', 'helm install a ./web\npsql postgres', 0],
+  ['a.yaml', Buffer.from(stringify(postgres('a')), 'utf16le'), 3],
+  ['a.ts', "import 'mysql'", 0],
+])('the unread file %s with %j gives the exit code %i', async ([name, text, code]) => {
+  const survey = await surveyOf({ 'k8s/db.yaml': ring(), [`infra/${name}`]: text })
+  expect([survey.leftOut.length, exitCodeOf(survey, { failOnUnread: true })]).toEqual([
+    Math.sign(code),
+    code,
+  ])
+})
+
+const pool = (...zones: string[]) => ({
+  apiVersion: 'karpenter.sh/v1',
+  kind: 'NodePool',
+  metadata: { name: 'db' },
+  spec: {
+    template: {
+      metadata: { labels: { team: 'db' } },
+      spec: {
+        requirements: [{ key: 'topology.kubernetes.io/zone', operator: 'In', values: zones }],
+      },
+    },
+  },
+})
+const apart = (folder: string, object: object) => ({
+  [`${folder}/pool.yaml`]: object,
+  [`${folder}/kustomization.yaml`]: { resources: ['pool.yaml'] },
+})
+
+test.for<[string, Files, string]>([
+  ['one zone', { 'k8s/pool.yaml': pool('a') }, AT_RISK],
+  ['two zones', { 'k8s/pool.yaml': pool('a', 'b') }, AT_RISK],
+  ['three zones', { 'k8s/pool.yaml': pool('a', 'b', 'c') }, CLEAR],
+  ['one zone, in another source', apart('infra', pool('a')), AT_RISK],
+  [
+    'other zones in each cluster',
+    { ...apart('x', pool('a')), ...apart('y', pool('a', 'b', 'c')) },
+    UNREAD,
+  ],
+])('a ring on a NodePool with %s', async ([, files, answer]) => {
+  for (const selector of ['"karpenter.sh/nodepool":"db"', '"team":"db"']) {
+    const selecting = JSON.stringify(ring()).replace(
+      '"containers"',
+      `"nodeSelector":{${selector}},"containers"`,
+    )
+    expect(await answerOf({ 'k8s/db.yaml': JSON.parse(selecting), ...files })).toBe(answer)
+  }
+})
+
+test.for([
+  ['apps.kruise.io/v1beta1', 'mysql:8.4', 1],
+  ['apps/v1', 'quay.io/argoproj/argocd', 0],
+  ['apps/v1', 'neo4j', 1],
+] as const)(
+  'a StatefulSet of %s with %s and no volume gives the exit code %i',
+  async ([apiVersion, image, code]) => {
+    const object = { ...workload('StatefulSet', 'a', { image }), apiVersion }
+    expect(exitCodeOf(await surveyOf({ 'a.yaml': object }))).toBe(code)
+  },
+)
+
+test('an annotation accepts what was not applied', async () => {
+  const metadata = {
+    name: 'orders',
+    annotations: { 'zonefall.io/accept-unread': 'SIZE is 3 or more.' },
+  }
+  expect(
+    await answerOf({ 'db.yaml': { ...postgres('', '${SIZE:=3}'), metadata }, '.env': 'SIZE=5' }),
+  ).toBe(CLEAR)
+})

@@ -1,0 +1,97 @@
+import type { V1NodeSelectorRequirement, V1NodeSelectorTerm, V1Pod } from '@kubernetes/client-node'
+import { z } from 'zod'
+import { NODE_POOL_LABEL } from '../../cluster/kube/autoscalers.ts'
+import { isZoneOrIdKey, meets } from '../../cluster/kube/volume-affinity.ts'
+import type { ManifestObject } from '../../cluster/manifests/manifest-object.ts'
+import { requiredOf } from './allowed-zones.ts'
+
+/** A pool that the manifests define themselves. */
+export interface KnownPool {
+  readonly name: string
+  readonly origin: string
+  /** Each value that a label of its nodes may have. */
+  readonly labels: readonly (readonly [key: string, value: string])[]
+  readonly zones: readonly V1NodeSelectorRequirement[]
+}
+
+/** Nodes outside of any pool have these too. */
+const OF_ANY_NODE = /^([\w.]+\.)?kubernetes\.io\//
+
+export const requirementSchema = z.object({
+  key: z.string(),
+  operator: z.string(),
+  values: z.array(z.coerce.string()).default([]),
+})
+
+const nodePoolSchema = z.object({
+  apiVersion: z.string().startsWith('karpenter.sh/'),
+  kind: z.literal('NodePool'),
+  spec: z.object({
+    template: z.object({
+      metadata: z
+        .object({ labels: z.record(z.string(), z.coerce.string()).default({}) })
+        .prefault({}),
+      spec: z.object({ requirements: z.array(requirementSchema).default([]) }),
+    }),
+  }),
+})
+
+/** Whether a label has one value for each zone, such as `zone`, `az` or a zone's id. */
+export function followsZone(key: string): boolean {
+  return /(^|[/._-])(az|(availability)?zone(-?id)?)$/i.test(key)
+}
+
+/** The NodePools of Karpenter among these objects. */
+export function knownPools(objects: readonly ManifestObject[]): KnownPool[] {
+  return objects.flatMap(({ object, origin }) => {
+    const template = nodePoolSchema.safeParse(object).data?.spec.template
+    if (!template) return []
+    const { requirements } = template.spec
+    const chosen = requirements.flatMap(({ key, operator, values }) =>
+      operator === 'In' ? values.map((value) => [key, value] as const) : [],
+    )
+    const fixed = { ...template.metadata.labels, [NODE_POOL_LABEL]: object.metadata.name }
+    return {
+      name: object.metadata.name,
+      origin,
+      labels: [...Object.entries(fixed), ...chosen],
+      zones: requirements.filter(({ key }) => followsZone(key)),
+    }
+  })
+}
+
+/** For each alternative of a pod's node selection, the pools that it asks for. Empty if it asks for no known one. */
+export function poolsOf(pod: V1Pod, pools: readonly KnownPool[]): KnownPool[][] {
+  const has = ({ labels }: KnownPool, demand: V1NodeSelectorRequirement): boolean =>
+    labels.some(([key, value]) => key === demand.key && meets({ [key]: value }, demand))
+  const isDefined = ({ key, operator, values = [] }: V1NodeSelectorRequirement): boolean =>
+    operator === 'Exists'
+      ? pools.some((pool) => has(pool, { key, operator }))
+      : operator === 'In' &&
+        values.every((value) => pools.some((pool) => has(pool, { key, operator, values: [value] })))
+  return requiredOf(pod, (key) => !OF_ANY_NODE.test(key) && !isZoneOrIdKey(key)).map((term) => {
+    const demands = term.filter(isDefined)
+    return demands.length === 0
+      ? []
+      : pools.filter((pool) => demands.every((one) => has(pool, one)))
+  })
+}
+
+/** Gives a planned pod the zones of its pools as a node affinity, so that every rule sees them. */
+export function tieToPools(pod: V1Pod, pools: readonly KnownPool[]): void {
+  const asked = poolsOf(pod, pools)
+  if (!pod.spec || asked.flat().every(({ zones }) => zones.length === 0)) return
+  const { affinity } = pod.spec
+  const terms =
+    affinity?.nodeAffinity?.requiredDuringSchedulingIgnoredDuringExecution?.nodeSelectorTerms
+  const nodeSelectorTerms = (terms ?? [{}]).flatMap(
+    (term, at): V1NodeSelectorTerm[] | V1NodeSelectorTerm =>
+      asked[at]?.length
+        ? asked[at].map(({ zones }) => ({
+            matchExpressions: [...(term.matchExpressions ?? []), ...zones],
+          }))
+        : term,
+  )
+  const nodeAffinity = { requiredDuringSchedulingIgnoredDuringExecution: { nodeSelectorTerms } }
+  pod.spec.affinity = Object.assign({}, affinity, { nodeAffinity })
+}
