@@ -26,6 +26,8 @@ data:
         postgresql:
           # An old primary drops the writes that nobody else has, and follows the new one.
           use_pg_rewind: true
+          # After many writes, it may no longer have the log that a rewind needs. It then takes a new copy.
+          remove_data_directory_on_rewind_failure: true
           parameters:
             # By default a server waits a minute for a silent one.
             wal_sender_timeout: 15s

@@ -18,7 +18,7 @@ const replicates =
     }))
     answerSql(postgresqlDriver, (pod, statement) => {
       const { role } = named(servers, pod)
-      if (statement.includes('AS applied')) return [{ applied: role === 'standby' }]
+      if (statement.includes('pg_stat_wal_receiver')) return role === 'standby' ? [{ pid: 7 }] : []
       return [{ standby: role !== 'primary', lsn: '0/3000148' }]
     })
     const context = await contextWith(bench, postgresql, servers)

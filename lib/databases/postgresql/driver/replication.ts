@@ -1,6 +1,13 @@
+import { setTimeout as delay } from 'node:timers/promises'
 import { z } from 'zod'
 import { InconclusiveError } from '../../../base/model/errors.ts'
 import type { PodConnection } from '../../sql/pod-connection.ts'
+
+/**
+ * An old primary that could not be rewound is further in its own history than the new one. Every few seconds it starts
+ * a receiver, which shows as streaming until the primary has refused it.
+ */
+const REFUSED_WITHIN_MS = 300
 
 const factsSchema = z.object({ standby: z.boolean(), lsn: z.string().nullable() })
 
@@ -25,13 +32,21 @@ export async function serverFacts(connection: PodConnection): Promise<ServerFact
 /**
  * Whether a standby follows a server and has applied the primary's log up to a position. @throws SqlError
  */
-export async function hasApplied(standby: PodConnection, position: string): Promise<boolean> {
-  const [row] = await standby.query(
-    'SELECT EXISTS (SELECT FROM pg_stat_wal_receiver) AND ' +
-      'pg_wal_lsn_diff(pg_last_wal_replay_lsn(), ?::pg_lsn) >= 0 AS applied',
-    [position],
-  )
-  return z.object({ applied: z.boolean().nullable() }).parse(row).applied === true
+export async function hasApplied(
+  standby: Pick<PodConnection, 'query'>,
+  position: string,
+): Promise<boolean> {
+  const receiver = async (): Promise<unknown> => {
+    const [row] = await standby.query(
+      'SELECT pid FROM pg_stat_wal_receiver WHERE pg_wal_lsn_diff(pg_last_wal_replay_lsn(), ?::pg_lsn) >= 0',
+      [position],
+    )
+    return row?.['pid']
+  }
+  const first = await receiver()
+  if (first === undefined) return false
+  await delay(REFUSED_WITHIN_MS)
+  return first === (await receiver())
 }
 
 /** Whether anybody streams a server's log, also for logical replication. @throws SqlError */
