@@ -59,7 +59,7 @@ export class Stage extends MadeUpCluster {
       journal: { pending: () => [] },
     })
     Object.assign(this.context, {
-      state: { run },
+      state: { run, file: 'scenarios/played/played.scenario.ts' },
       seams: NO_SABOTAGE,
       faultContext: { takeBack: () => seconds(1) },
       atEnd: (ending: () => unknown) => this.endings.push(ending),
