@@ -67,6 +67,20 @@ const argo = (helm: object) => ({
   },
 })
 const ARGO = argo({ valueFiles: ['../../prod.yaml'] })
+const fluxChart = (count: number) => ({
+  'release.yaml': [
+    configMap('values', { 'values.yaml': `count: ${count}` }),
+    {
+      apiVersion: 'helm.toolkit.fluxcd.io/v2',
+      kind: 'HelmRelease',
+      metadata: { name: 'db' },
+      spec: {
+        chart: { spec: { chart: './charts/db', sourceRef: { kind: 'GitRepository', name: 'a' } } },
+        valuesFrom: [{ kind: 'ConfigMap', name: 'values' }],
+      },
+    },
+  ],
+})
 const HELMFILE = { 'helmfile.yaml': 'releases:\n- name: a\n  chart: ./charts/db' }
 
 test.runIf(needsTool('helm')).for<[string, Files, string]>([
@@ -81,6 +95,17 @@ test.runIf(needsTool('helm')).for<[string, Files, string]>([
   ['Terraform', { 'a.tf': 'resource "helm_release" "a" {\n chart = "../charts/db" }' }, UNREAD],
   ['a script', { 'a.sh': 'helm upgrade a \\\n charts/db --set count=1' }, UNREAD],
   ['a kustomization', { 'kustomization.yaml': { helmCharts: [{ name: 'db' }] } }, UNREAD],
+  ['values in another folder', { 'environments/prod/db.yaml': 'count: 1' }, UNREAD],
+  ['a Makefile', { Makefile: 'CHART = charts/db\na:\n\t$(HELM) upgrade db $(CHART)' }, UNREAD],
+  [
+    'Argo CD and a dry run',
+    { ...ARGO, 'ci.yml': 'run: helm install --dry-run a charts/db' },
+    CLEAR,
+  ],
+  ['Argo CD and an override', { ...ARGO, 'charts/db/.argocd-source.yaml': { helm: {} } }, UNREAD],
+  ['Argo CD and values from a file parameter', argo({ fileParameters: [{ name: 'a' }] }), UNREAD],
+  ['Flux and a ConfigMap', fluxChart(3), CLEAR],
+  ['Flux and a ConfigMap with one server', fluxChart(1), AT_RISK],
   ['more values', { 'charts/db/values-prod.yaml': { count: 1 } }, UNREAD],
 ])('a sound chart beside %s', async ([, files, answer]) => {
   expect(await answerOf({ ...CHART, ...files })).toBe(answer)
@@ -157,6 +182,23 @@ test.for<[string, Files, string]>([
   ['one zone', { 'k8s/pool.yaml': pool('a') }, AT_RISK],
   ['two zones', { 'k8s/pool.yaml': pool('a', 'b') }, AT_RISK],
   ['three zones', { 'k8s/pool.yaml': pool('a', 'b', 'c') }, CLEAR],
+  [
+    'one zone, and a tainted one with three',
+    {
+      'k8s/pool.yaml': [
+        pool('a'),
+        JSON.parse(
+          JSON.stringify(pool('a', 'b', 'c'))
+            .replace('"name":"db"', '"name":"gpu"')
+            .replace(
+              '"requirements"',
+              '"taints":[{"key":"gpu","effect":"NoSchedule"}],"requirements"',
+            ),
+        ),
+      ],
+    },
+    AT_RISK,
+  ],
   ['one zone, in another source', apart('infra', pool('a')), AT_RISK],
   [
     'other zones in each cluster',
@@ -184,6 +226,17 @@ test.for([
     expect(exitCodeOf(await surveyOf({ 'a.yaml': object }))).toBe(code)
   },
 )
+
+test('a class with one zone counts although another source has it', async () => {
+  const matchLabelExpressions = [{ key: 'topology.kubernetes.io/zone', values: ['a'] }]
+  const gp3 = {
+    apiVersion: 'storage.k8s.io/v1',
+    kind: 'StorageClass',
+    metadata: { name: 'gp3' },
+    allowedTopologies: [{ matchLabelExpressions }],
+  }
+  expect(await answerOf({ 'k8s/db.yaml': ring(), ...apart('infra', gp3) })).toBe(UNREAD)
+})
 
 test('an annotation accepts what was not applied', async () => {
   const metadata = {

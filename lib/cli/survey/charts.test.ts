@@ -194,7 +194,7 @@ test.runIf(needsTool('helm'))(
   async () => {
     const root = repositoryOf({ ...CHART, 'small.yaml': { count: 1 } })
     expect(rowsOf(await makeSurvey({ file: [root] }), root)).toEqual([
-      'default/orders no-risk-found chart',
+      'default/orders cant-tell chart',
     ])
     const [chart, values] = [join(root, 'chart'), join(root, 'small.yaml')]
     expect((await makeSurvey({ file: [chart], values: [values] })).databases).toMatchObject([

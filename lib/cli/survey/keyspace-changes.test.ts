@@ -31,6 +31,11 @@ const SCRIPTS: [string, string, string][] = [
   ['an ALTER in a message', `${send(WEAK)}\necho "Later, run: ${MEND}"`, AT_RISK],
   ['an ALTER before the CREATE', `${send(MEND)}\n${send(WEAK)}`, AT_RISK],
   ['an ALTER on request', `${send(WEAK)}\nif [ "$GROW" = yes ]; then ${send(MEND)}; fi`, UNREAD],
+  [
+    'an ALTER for another host',
+    `${send(WEAK)}\n${send(MEND).replace('ring', 'ring.staging')}`,
+    UNREAD,
+  ],
   ['an ALTER after a failure', `${send(WEAK)} || ${send(MEND)}`, UNREAD],
   [
     'an ALTER after an early exit',
@@ -91,6 +96,12 @@ test.for<[string, Files, string]>([
     { '1.cql': cql('CREATE', "'replication_factor': 1"), '2.cql': BY_FACTOR },
     AT_RISK,
   ],
+  ['a missing semicolon', { 'a.cql': `${WEAK} USE shop ${MEND}` }, UNREAD],
+  [
+    'a default that a file overrides',
+    { 'a.sh': send(WEAK.replace('1}', '${RF:-3}}')), 'prod.env': 'RF=1' },
+    UNREAD,
+  ],
   ['a note', { '01.cql': WEAK, '02_todo.txt': MEND }, UNREAD],
   ['a Make target', { Makefile: `a:\n\t${send(WEAK)}\nb:\n\t${send(MEND)}` }, UNREAD],
   ['a branch of a template', { 'a.cql': `${WEAK}{{ if .big }}${MEND}{{ end }}` }, UNREAD],
@@ -108,27 +119,21 @@ test.for<[string, Files, string]>([
     AT_RISK,
   ],
   ['a file above the limit', { 'a.cql': OTHER + ' '.repeat(2 ** 23) + WEAK }, UNREAD],
-  ['a second Job', { 'k8s/a.yaml': [creating, job('mend', send(MEND))] }, CLEAR],
+  ['a second Job', { 'k8s/a.yaml': [creating, job('mend', send(MEND))] }, UNREAD],
   ['a Job without a shell', { 'k8s/a.yaml': direct(WEAK + MEND) }, CLEAR],
-  ['a CronJob', { 'k8s/a.yaml': [creating, job('mend', send(MEND), 'CronJob')] }, UNREAD],
+  ['a CronJob', { 'k8s/a.yaml': job('mend', send(WEAK + MEND), 'CronJob') }, UNREAD],
   [
     'a suspended Job',
     {
       'k8s/a.yaml': [
-        creating,
         JSON.parse(
-          JSON.stringify(job('mend', send(MEND))).replace(
+          JSON.stringify(job('mend', send(WEAK + MEND))).replace(
             '"template"',
             '"suspend":true,"template"',
           ),
         ),
       ],
     },
-    UNREAD,
-  ],
-  [
-    'a Job with IF EXISTS',
-    { 'k8s/a.yaml': [creating, job('mend', send(MEND.replace('shop', 'IF EXISTS shop')))] },
     UNREAD,
   ],
   [

@@ -34,7 +34,15 @@ import {
   type StraysByDatabase,
 } from './schemas.ts'
 import { type KnownPool, knownPools } from '../../discovery/topology/known-pools.ts'
-import { poolsAround, unappliedOf, unappliedPools } from './unapplied.ts'
+import {
+  defaultsInSchemas,
+  isNarrowClass,
+  narrowPoolsOf,
+  poolsAround,
+  unappliedClasses,
+  unappliedOf,
+  unappliedPool,
+} from './unapplied.ts'
 import { refuseMisspeltKind } from '../../cluster/manifests/read/misspelt-kind.ts'
 
 export interface SurveyParts {
@@ -52,7 +60,7 @@ const COUNT = /^spec\.(replicas|instances)$/
 
 /** Surveys each source on its own, so that databases of one name in two overlays stay apart. */
 export function surveyContents(
-  { sources, releases, leftOut, schemas }: Contents,
+  { sources, releases, leftOut, schemas, setterOf }: Contents,
   choices: Choices = {},
 ): SurveyParts {
   const pools = sources.flatMap(({ objects }) => knownPools(objects))
@@ -65,8 +73,11 @@ export function surveyContents(
   )
   const assigned = assignSchemas(schemas, found, placed)
   const strays = assignStrays(found, placed)
+  const classes = sources.flatMap(({ objects }) => objects.filter(isNarrowClass))
   const all = [
-    ...found.map((one) => surveySource(one, assigned.schemas, strays, choices)),
+    ...found.map((one) =>
+      surveySource(one, { schemas: assigned.schemas, strays, classes, pools, setterOf }, choices),
+    ),
     ...releases.map((release) => surveyRelease(release, choices.namespace)),
   ]
   const databases = all.flatMap((one) => one.databases ?? [])
@@ -107,10 +118,18 @@ function discoverSource(
   return { source, view, origins, leftOut, disputed, subjects: discover({ ...view, kubernetes }) }
 }
 
+/** What the rest of the repository has for the databases of a source. */
+interface Beyond extends Pick<Contents, 'setterOf'> {
+  readonly schemas: SchemasByDatabase
+  readonly strays: StraysByDatabase
+  /** See `isNarrowClass`. */
+  readonly classes: readonly SourceObject[]
+  readonly pools: readonly KnownPool[]
+}
+
 function surveySource(
   { source, view, origins, leftOut, disputed, ...found }: DiscoveredSource,
-  schemas: SchemasByDatabase,
-  strays: StraysByDatabase,
+  { schemas, strays, classes, pools, setterOf }: Beyond,
   { namespace, kubernetes }: Choices,
 ): Partial<SurveyParts> {
   const subjects = found.subjects.map((one) => ({
@@ -133,7 +152,9 @@ function surveySource(
     (one) => (isWhole ? evidentRisk(one, () => runOf(source, one, subjects).objects) : undefined),
     (one) => [
       ...unappliedOf(source, leftOut, objectsOf(one.outlook, byName)),
-      ...unappliedPools(one, disputed),
+      ...narrowPoolsOf(one, disputed).map(unappliedPool),
+      ...unappliedClasses(source, objectsOf(one.outlook, byName), classes),
+      ...defaultsInSchemas(one).flatMap((variable) => setterOf(variable) ?? []),
     ],
   )
     .filter((one) => one.namespace === (namespace ?? one.namespace))
@@ -169,7 +190,13 @@ function surveySource(
           : undefined
       const hasVariables =
         own.some(({ assumed }) => assumed !== null) && source.command === undefined
-      const noCommand = source.noCommand ?? (hasVariables ? HAS_VARIABLES : undefined)
+      const deployed = new Set(knownPools(input?.objects ?? []).map(({ name }) => name))
+      const pool = subject && narrowPoolsOf(subject, pools).find(({ name }) => !deployed.has(name))
+      const noCommand =
+        source.noCommand ??
+        (hasVariables ? HAS_VARIABLES : undefined) ??
+        (pool &&
+          `The NodePool ${pool.name} of ${pool.origin} limits the zones. Give a run that pool too, with another -f.`)
       const run = noCommand === undefined ? input?.command : undefined
       if (input && run !== undefined && !obstacles.has(run))
         obstacles.set(run, obstacleToRun(input.objects))

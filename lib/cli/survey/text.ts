@@ -348,7 +348,7 @@ function proofText(
   )
   if (without)
     needs.push(
-      cleanLine(`No command tests ${listOf(without[1], most)} as it was judged. ${without[0]}`),
+      cleanLine(`No command tests what was judged of ${listOf(without[1], most)}. ${without[0]}`),
     )
   const copy = databases.findLast((one) => one.copy)?.copy
   if (copy !== undefined)

@@ -1,4 +1,5 @@
 /** Collects what the readers have assumed or left out for one database. `assessSubjects` decides what follows. */
+import { listAt, textsAt } from '../../base/std/fields.ts'
 import { isSops } from '../../cluster/manifests/read/encrypted.ts'
 import {
   fileOf,
@@ -6,9 +7,15 @@ import {
   type Source,
   type SourceObject,
   type Unapplied,
+  type Variable,
 } from '../../cluster/manifests/repository/source.ts'
 import type { DiscoveredDatabase } from '../../discovery/topology/discover.ts'
-import { type KnownPool, knownPools, poolsOf } from '../../discovery/topology/known-pools.ts'
+import {
+  isNarrow,
+  type KnownPool,
+  knownPools,
+  poolsOf,
+} from '../../discovery/topology/known-pools.ts'
 
 /** No rule reads these. */
 const WITHOUT_EFFECT = /^metadata\.name(space)?$|\.resources\./
@@ -76,17 +83,60 @@ export function poolsAround(
 }
 
 /** Those of these pools that a database selects, and that may have fewer than three zones. */
-export function unappliedPools(
+export function narrowPoolsOf(
   { members }: DiscoveredDatabase,
-  disputed: readonly KnownPool[],
+  pools: readonly KnownPool[],
+): KnownPool[] {
+  return [...new Set(members.flatMap(({ template }) => poolsOf(template, pools).flat()))].filter(
+    isNarrow,
+  )
+}
+
+export function unappliedPool({ name, origin }: KnownPool): Unapplied {
+  return {
+    path: fileOf(origin),
+    reason: `${origin} limits the zones of the NodePool ${name}, but the repository has another pool of that name. Name the right one and the database, each with -f.`,
+  }
+}
+
+/** A class whose volumes may be in fewer than three zones. */
+export function isNarrowClass({ object }: SourceObject): boolean {
+  if (object.kind !== 'StorageClass') return false
+  const zones = listAt(object, 'allowedTopologies')
+    .flatMap((term) => listAt(term, 'matchLabelExpressions'))
+    .flatMap((one) => textsAt(one, 'values'))
+  return zones.length > 0 && new Set(zones).size < 3
+}
+
+/** Those of the narrow classes of other sources that the objects of a database may use. */
+export function unappliedClasses(
+  { objects: own }: Source,
+  objects: readonly SourceObject[],
+  narrow: readonly SourceObject[],
 ): Unapplied[] {
-  const selected = new Set(members.flatMap(({ template }) => poolsOf(template, disputed).flat()))
-  return [...selected]
-    .filter(({ zones }) =>
-      zones.some(({ operator, values = [] }) => operator !== 'In' || values.length < 3),
-    )
-    .map(({ name, origin }) => ({
+  if (narrow.length === 0) return []
+  const isOwn = (name: string): boolean =>
+    own.some(({ object }) => object.kind === 'StorageClass' && object.metadata.name === name)
+  const claims = own.filter(({ object }) => object.kind === 'PersistentVolumeClaim')
+  const text = JSON.stringify([...objects, ...claims].map(({ object }) => object))
+  const mayUse = ({ name, annotations = {} }: SourceObject['object']['metadata']): boolean =>
+    text.includes(JSON.stringify(name)) ||
+    (annotations['storageclass.kubernetes.io/is-default-class'] === 'true' &&
+      !text.includes('"storageClass'))
+  return narrow
+    .filter(({ object: { metadata } }) => !isOwn(metadata.name) && mayUse(metadata))
+    .map(({ object, origin }) => ({
       path: fileOf(origin),
-      reason: `${origin} limits the zones of the NodePool ${name}, but the repository has another pool of that name. Name the right one and the database, each with -f.`,
+      reason: `${origin} limits the zones of the StorageClass ${object.metadata.name}, which is deployed apart from the database. Name both, each with -f.`,
     }))
+}
+
+/** The defaults of variables in a database's schema files. */
+export function defaultsInSchemas({ schemas = [] }: DiscoveredDatabase): Variable[] {
+  const text = schemas.flatMap(({ statements }) => statements).join('\n')
+  const found = Array.from(
+    text.matchAll(/\$\{(\w+):?[-=]([^{}]*)\}/g),
+    ([, name = '', assumed = '']) => ({ name, assumed, field: '' }),
+  )
+  return [...new Map(found.map((one) => [one.name, one])).values()]
 }

@@ -47,7 +47,7 @@ test.for<[string, TestObject[][], string[]]>([
   ],
   [
     'a later change',
-    [job(cql('$KS', '1'), { KS: 'shop' }), job(cql('shop', '3', 'ALTER KEYSPACE'), {}, 'alter')],
+    [job(`${cql('$KS', '1')}\n${cql('shop', '3', 'ALTER KEYSPACE')}`, { KS: 'shop' })],
     [],
   ],
 ])('a keyspace with %s', ([, jobs, expected]) => {

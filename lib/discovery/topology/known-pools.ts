@@ -1,8 +1,14 @@
-import type { V1NodeSelectorRequirement, V1NodeSelectorTerm, V1Pod } from '@kubernetes/client-node'
+import type {
+  V1NodeSelectorRequirement,
+  V1NodeSelectorTerm,
+  V1Pod,
+  V1Taint,
+} from '@kubernetes/client-node'
 import { z } from 'zod'
 import { NODE_POOL_LABEL } from '../../cluster/kube/autoscalers.ts'
 import { isZoneOrIdKey, meets } from '../../cluster/kube/volume-affinity.ts'
 import type { ManifestObject } from '../../cluster/manifests/manifest-object.ts'
+import { toleratesAll } from '../../cluster/scheduling/taints.ts'
 import { requiredOf } from './allowed-zones.ts'
 
 /** A pool that the manifests define themselves. */
@@ -12,6 +18,7 @@ export interface KnownPool {
   /** Each value that a label of its nodes may have. */
   readonly labels: readonly (readonly [key: string, value: string])[]
   readonly zones: readonly V1NodeSelectorRequirement[]
+  readonly taints: V1Taint[]
 }
 
 /** Nodes outside of any pool have these too. */
@@ -23,6 +30,12 @@ export const requirementSchema = z.object({
   values: z.array(z.coerce.string()).default([]),
 })
 
+const taintSchema = z.object({
+  key: z.string(),
+  value: z.string().exactOptional(),
+  effect: z.string(),
+})
+
 const nodePoolSchema = z.object({
   apiVersion: z.string().startsWith('karpenter.sh/'),
   kind: z.literal('NodePool'),
@@ -31,7 +44,10 @@ const nodePoolSchema = z.object({
       metadata: z
         .object({ labels: z.record(z.string(), z.coerce.string()).default({}) })
         .prefault({}),
-      spec: z.object({ requirements: z.array(requirementSchema).default([]) }),
+      spec: z.object({
+        requirements: z.array(requirementSchema).default([]),
+        taints: z.array(taintSchema).catch([]),
+      }),
     }),
   }),
 })
@@ -46,7 +62,7 @@ export function knownPools(objects: readonly ManifestObject[]): KnownPool[] {
   return objects.flatMap(({ object, origin }) => {
     const template = nodePoolSchema.safeParse(object).data?.spec.template
     if (!template) return []
-    const { requirements } = template.spec
+    const { requirements, taints } = template.spec
     const chosen = requirements.flatMap(({ key, operator, values }) =>
       operator === 'In' ? values.map((value) => [key, value] as const) : [],
     )
@@ -54,6 +70,7 @@ export function knownPools(objects: readonly ManifestObject[]): KnownPool[] {
     return {
       name: object.metadata.name,
       origin,
+      taints,
       labels: [...Object.entries(fixed), ...chosen],
       zones: requirements.filter(({ key }) => followsZone(key)),
     }
@@ -73,7 +90,9 @@ export function poolsOf(pod: V1Pod, pools: readonly KnownPool[]): KnownPool[][] 
     const demands = term.filter(isDefined)
     return demands.length === 0
       ? []
-      : pools.filter((pool) => demands.every((one) => has(pool, one)))
+      : pools.filter(
+          (pool) => demands.every((one) => has(pool, one)) && toleratesAll(pod, { spec: pool }),
+        )
   })
 }
 
@@ -94,4 +113,9 @@ export function tieToPools(pod: V1Pod, pools: readonly KnownPool[]): void {
   )
   const nodeAffinity = { requiredDuringSchedulingIgnoredDuringExecution: { nodeSelectorTerms } }
   pod.spec.affinity = Object.assign({}, affinity, { nodeAffinity })
+}
+
+/** Whether a pool may have fewer than three zones. */
+export function isNarrow({ zones }: KnownPool): boolean {
+  return zones.some(({ operator, values = [] }) => operator !== 'In' || values.length < 3)
 }

@@ -8,6 +8,7 @@ import {
   statementsIn,
   storedName,
   VERB,
+  wellBegun,
   withoutCqlComments,
 } from './in-scripts.ts'
 import { type Certainty, keyspacesLeft, type Step } from './evaluate.ts'
@@ -78,7 +79,9 @@ function sendingIn(content: string, path: string): (statement: string) => Certai
   const isTemplate = /\{\{|\{%|%\{|<%/.test(content)
   if (/\.(sh|bash)$/i.test(path) && !isTemplate) return sendingInScript(content)
   const isPlain = /\.(cql|sql|ddl)$/i.test(path) && !isTemplate
-  return (text) => (isPlain && !NAME.exec(text)?.[1]?.includes('$') ? 'certain' : 'possible')
+  const cql = isPlain ? withoutCqlComments(withoutDownSections(content)) : ''
+  const isWhole = wellBegun(cql).length === cql.match(new RegExp(VERB, 'gi'))?.length
+  return (text) => (isWhole && !NAME.exec(text)?.[1]?.includes('$') ? 'certain' : 'possible')
 }
 
 function countStrategies(text: string): number {

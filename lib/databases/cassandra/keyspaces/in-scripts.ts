@@ -26,8 +26,6 @@ export interface Keyspace {
 /** Its `copies` are NaN if a number is unknown. */
 export interface Statement extends Keyspace {
   readonly isAlter: boolean
-  /** Set for `IF EXISTS`, with which an ALTER succeeds before the CREATE. */
-  readonly mayMiss?: true
 }
 
 /** CQL ignores the case of a name, unless it is in quotes. */
@@ -51,6 +49,11 @@ export function withoutCqlComments(cql: string): string {
   return cql.replaceAll(TEXT_OR_COMMENT, (text) =>
     text.startsWith("'") && !VERB.test(text) ? text : ' ',
   )
+}
+
+/** Cassandra refuses a statement if the one before it lacks its semicolon. */
+export function wellBegun(cql: string): string[] {
+  return cql.split(';').filter((statement) => VERB.exec(statement.trim())?.index === 0)
 }
 
 /** Also true if zonefall can't read the statement. */
@@ -126,7 +129,7 @@ export function statementsIn({
     .replaceAll('\\', '')
     .replaceAll(WHOLE_MAP, (reference) => expanded(reference, variables))
     .matchAll(STATEMENT)
-  return Array.from(matches, ([whole, verb = '', name = '', replication = '']) => {
+  return Array.from(matches, ([, verb = '', name = '', replication = '']) => {
     const [, strategy = ''] = CLASS.exec(replication) ?? []
     const counts = Array.from(
       replication.replace(CLASS, '').matchAll(COUNT),
@@ -141,7 +144,6 @@ export function statementsIn({
         nameIn(key, variables),
       ),
       isAlter: verb.toUpperCase() === 'ALTER',
-      ...(/^\w+\s+\w+\s+IF\s+EXISTS\b/i.test(whole) && { mayMiss: true as const }),
     }
   })
 }

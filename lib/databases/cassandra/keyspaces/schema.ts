@@ -99,12 +99,11 @@ function keyspacesOfScripts(scripts: readonly SchemaScript[]): ScriptKeyspace[] 
   )
 }
 
-/** Workloads run in any order. But an ALTER fails until its keyspace exists, and Kubernetes repeats what has failed. */
+/** Workloads run in any order, but an ALTER can only follow a CREATE. */
 function follows(later: ScriptStep, earlier: ScriptStep): Certainty {
   if (later.script === earlier.script && earlier.order >= 0 && later.order >= 0)
     return later.order > earlier.order ? 'certain' : 'none'
-  if (earlier.verb === 'ALTER') return 'none'
-  return later.statement?.mayMiss ? 'possible' : 'certain'
+  return earlier.verb === 'ALTER' ? 'none' : 'possible'
 }
 
 export function states(statement: Statement, { name, copies, isSimple, keys }: Keyspace): boolean {

@@ -16,11 +16,15 @@ import {
   sentKeyspaces,
   type Statement,
   statementsIn,
+  wellBegun,
   withoutCqlComments,
 } from './in-scripts.ts'
 
 /** A script waits until these succeed, or it fails. Any other command may decide either way. */
 const SUCCEEDS = /^(cqlsh|nodetool|nc|nslookup|getent|sleep|echo|cat|cd|set|true|:)$/
+
+const WITH_VALUE =
+  /^(-[efkup]|--(execute|file|keyspace|username|password|cqlversion|cqlshrc|credentials|\w+-timeout))$/
 
 export interface Sending {
   readonly sending: Certainty
@@ -66,19 +70,23 @@ function keyOf({ name, isAlter, isSimple, keys, counts }: Statement): string {
 function certainIn(config: Configuration): Statement[] {
   if (config.hasWorkload(/^CronJob\//) || config.hasLabel(ON_REQUEST_LABEL)) return []
   const text = config.pods.flatMap(certainTextsOf).map(withoutCqlComments).join(';\n')
-  return statementsIn({ text, scriptVariables: config.scriptVariables })
+  return statementsIn({ text: wellBegun(text).join(';'), scriptVariables: config.scriptVariables })
 }
 
 function certainTextsOf(pod: PodConfig): string[] {
   const scripts = pod.shellScripts.filter(
     ({ role, isUnderstood }) => isUnderstood && (role === 'start' || role === 'postStart'),
   )
+  const calls = scripts
+    .flatMap(({ commands }) => commands)
+    .filter(({ program }) => program === 'cqlsh')
+  // With two hosts, a statement may be for another ring.
+  if (new Set(calls.map(hostOf)).size > 1) return []
   const said = requestsOf({ ...pod, shellScripts: scripts, codeFiles: [] }, CASSANDRA_CLIENTS)
     .filter(({ isReached, when }) => isReached && when.every((one) => mustHold(one)))
     .flatMap(({ text }) => text ?? [])
-  const patterns = scripts
-    .flatMap(({ commands }) => commands)
-    .filter(({ program, isReached, when }) => program === 'cqlsh' && isReached && mustHold(when))
+  const patterns = calls
+    .filter(({ isReached, when }) => isReached && mustHold(when))
     .flatMap((command) => withInputs(command))
     .flatMap(({ args, sources }) => [...args, ...sources])
     .map((word) => word.replace(/^--file=/, ''))
@@ -87,6 +95,10 @@ function certainTextsOf(pod: PodConfig): string[] {
     .map(([name, text]) => ({ name, text }))
   const files = [...named, ...initFilesOf(pod).filter(({ name }) => name.endsWith('.cql'))]
   return [...said, ...files.toSorted((a, b) => (a.name < b.name ? -1 : 1)).map(({ text }) => text)]
+}
+
+function hostOf({ args }: ShellCommand): string | undefined {
+  return args.find((word, at) => !word.startsWith('-') && !WITH_VALUE.test(args[at - 1] ?? ''))
 }
 
 /** Whether a condition holds in each run of the script that goes well. */

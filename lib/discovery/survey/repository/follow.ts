@@ -11,6 +11,7 @@ import {
   withIncluded,
 } from './kustomization.ts'
 import { type FluxVariables, fluxVariables } from './flux-variables.ts'
+import { overridesOf } from './overrides.ts'
 import { OtherTools } from './other-tools.ts'
 import { type Release, releaseOf, releasesOfKustomization } from './releases.ts'
 import { readChart, readInstalledChart, type RenderedChart } from './render-chart.ts'
@@ -38,6 +39,8 @@ export interface Interests {
   /** The title of a known database that a text mentions. */
   readonly databaseMentionedIn: (text: string) => string | undefined
 }
+
+const LIMITS_ZONES: ReadonlySet<unknown> = new Set(['NodePool', 'StorageClass'])
 
 interface Added {
   readonly source: Source
@@ -83,7 +86,8 @@ export class Follower {
     this.#renderer = new KustomizationRenderer(
       repository,
       scratch,
-      (one) => isDatabase(one) || installsOf(one).some(isOfInterest),
+      (one) =>
+        isDatabase(one) || LIMITS_ZONES.has(one.object.kind) || installsOf(one).some(isOfInterest),
     )
   }
 
@@ -158,8 +162,8 @@ export class Follower {
     if (source.objects.length === 0) return source
     const unapplied = [
       ...(source.unapplied ?? []),
-      ...(isNamed && hasValues ? [] : this.otherTools.installersOf(folder)),
-      ...(hasValues ? [] : this.otherTools.valuesIn(folder)),
+      ...(isNamed && hasValues ? [] : this.otherTools.installersOf(folder, hasValues)),
+      ...(hasValues ? [] : this.otherTools.valuesFor(folder)),
     ]
     return { ...source, ...(unapplied.length > 0 && { unapplied }) }
   }
@@ -223,7 +227,11 @@ export class Follower {
           }
         : (parent.source.unsettled?.(one) ?? []),
     )
-    const unapplied = [...(source.unapplied ?? []), ...inherited]
+    const unapplied = [
+      ...(source.unapplied ?? []),
+      ...inherited,
+      ...overridesOf(install, folder, source, this.#repository),
+    ]
     await this.add(
       { ...source, objects, ...(unapplied.length > 0 && { unapplied }) },
       { parent, install, folder },

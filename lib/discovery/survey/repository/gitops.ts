@@ -33,6 +33,10 @@ export interface Install {
   readonly kustomize?: Readonly<Record<string, unknown>>
   /** Whether a folder without a kustomization is read with its subfolders. */
   readonly isRecursive?: boolean
+  /** The fields that change the objects, and that a survey doesn't apply. */
+  readonly otherFields?: readonly string[]
+  /** The patterns of the files that it leaves out. */
+  readonly skips?: readonly string[]
   /** Flux's `postBuild`, if it substitutes variables. */
   readonly postBuild?: unknown
 }
@@ -45,6 +49,8 @@ interface HelmValues {
   /** From the chart's folder. A path that begins with `/` counts from the repository's root. */
   readonly files: readonly string[]
   readonly set: readonly Parameter[]
+  /** The keys of ConfigMaps with values, by the names that those have in `elsewhere`. */
+  readonly keys?: Readonly<Record<string, string>>
   /** Values that only the cluster has, such as `Secret db-values`. */
   readonly elsewhere: readonly string[]
 }
@@ -110,6 +116,14 @@ function ofHelmRelease(by: ManifestObject): Install {
       field: '.spec.values',
       files: textsAt(spec, 'chart.spec.valuesFiles').map((file) => posix.join('/', file)),
       set: [],
+      keys: Object.fromEntries(
+        listAt(spec, 'valuesFrom')
+          .filter((one) => textAt(one, 'kind') === 'ConfigMap' && !valueAt(one, 'targetPath'))
+          .map((one) => [
+            `ConfigMap ${textAt(one, 'name')}`,
+            textAt(one, 'valuesKey') ?? 'values.yaml',
+          ]),
+      ),
       elsewhere: [
         ...listAt(spec, 'valuesFrom').map((one) => `${textAt(one, 'kind')} ${textAt(one, 'name')}`),
         ...(listAt(spec, 'postRenderers').length > 0 ? ['its postRenderers'] : []),
@@ -173,6 +187,10 @@ function ofApplication(by: ManifestObject, application: unknown, prefix: string)
       version: textAt(source, 'targetRevision'),
       kustomize: { namespace, namePrefix, nameSuffix, components, patches, replicas },
       isRecursive: valueAt(source, 'directory.recurse') === true,
+      otherFields: ['plugin', 'directory.include', 'helm.fileParameters'].filter((field) =>
+        valueAt(source, field),
+      ),
+      skips: [textAt(source, 'directory.exclude') ?? []].flat(),
       helm: {
         inline: valueAt(source, `helm.${key}`),
         field: `${helmField}.${key}`,

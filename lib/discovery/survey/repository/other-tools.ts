@@ -26,9 +26,14 @@ const SCRIPT =
 /** What installs a chart. Linting, packaging and testing one don't. */
 const INSTALLS =
   /\bhelm\b.*\b(install|upgrade)\b|\bhelm template\b.*\|.*\b(apply|create)\b|\bhelm_(release|resource|template)\b|\bhelm(Charts|file)\b|\bhelm(\.v\d|\.template|\()|\b(chart(_ref|Path)|localChart)\b|^releases:/m
-/** They have names such as `values-prod.yaml`. Those in `ci/` are for the chart's own tests. */
-const MORE_VALUES =
-  /^(?!values\.yaml$|ci\/|templates\/|charts\/|crds\/|tests?\/|examples?\/).*values.*\.ya?ml$/i
+/** These lines change what a cluster has, without the manifests. */
+const CHANGES = /\bkubectl\b.*\b(scale|patch)\b|\bkustomize edit set replicas\b/
+const ONLY_CHECKS =
+  /\bhelm +((lint|unittest|package|push|test|dep|dependency)\b[^\n&;]*|[^\n&;]*--dry-run(?![^\n]*\|)[^\n&;]*)/g
+/** They have names such as `values-prod.yaml`. */
+const MORE_VALUES = /values.*\.ya?ml$/i
+/** A chart has these folders for its own tests, and for its readers. */
+const NOT_DEPLOYED = /^(values\.yaml$|(ci|templates|charts|crds|tests?|examples?)\/)/
 const RENDER = '| npx zonefall survey -f -'
 
 export class OtherTools {
@@ -58,8 +63,7 @@ export class OtherTools {
     ])
     for (const [file, text] of this.#all()) {
       const isLanguage = this.#isLanguage(file) || TEMPLATE_FILE.test(file)
-      const title =
-        (isLanguage || INSTALLS.test(text)) && mentionIn(isLanguage ? text : installingLines(text))
+      const title = mentionIn(isLanguage ? text : installingLines(text))
       const path = title && repository.nameOf(file)
       if (
         !path ||
@@ -78,15 +82,22 @@ export class OtherTools {
     }
   }
 
-  /** The files that install a chart of the repository by themselves, perhaps with other values. */
-  installersOf(chart: string): Unapplied[] {
+  /**
+   * The files that install a chart of the repository by themselves, perhaps with other values.
+   *
+   * @param isInstalled set if the survey has seen what installs it. Otherwise any word of helm near its name counts
+   */
+  installersOf(chart: string, isInstalled: boolean): Unapplied[] {
     const named = new RegExp(String.raw`(?<![\w-])${RegExp.escape(basename(chart))}(?![\w-])`)
     const name = this.#repository.nameOf(chart)
     return [...this.#all()]
       .filter(([file, text]) => {
-        if (isWithin(file, join(chart, 'templates'))) return false
-        const isNear = named.test(text) || isWithin(file, chart)
-        return isNear && INSTALLS.test(text) && !this.#isManifest(file)
+        const isNear = dirname(file) === chart || (named.test(text) && !this.#isInChart(file))
+        if (!isNear || /^(Chart|values)\.yaml$/.test(basename(file)) || MORE_VALUES.test(file))
+          return false
+        const mayInstall =
+          INSTALLS.test(text) || (!isInstalled && /\bhelm|\bchart *[:=]/i.test(text))
+        return mayInstall && !this.#isManifest(file)
       })
       .map(([file]) => {
         const path = this.#repository.nameOf(file)
@@ -95,21 +106,30 @@ export class OtherTools {
       })
   }
 
-  /** The files in a chart with values that differ from its own. */
-  valuesIn(chart: string): Unapplied[] {
+  /** The files that may have values for a chart: by their name inside it, and elsewhere by their keys. */
+  valuesFor(chart: string): Unapplied[] {
     const name = this.#repository.nameOf(chart)
-    return this.#repository
-      .walk(chart)
-      .filter((file) => MORE_VALUES.test(file.slice(chart.length + 1)))
-      .map((file) => {
-        const path = this.#repository.nameOf(file)
-        const command = `npx zonefall survey -f ${shellWord(name)} --values ${shellWord(path)}`
-        return {
-          path,
-          reason: `The chart was rendered with its own values, and not with ${path}.`,
-          command,
-        }
-      })
+    const keys = new Set(keysIn(codeOf(join(chart, 'values.yaml'))))
+    const hasItsKeys = (text: string): boolean => {
+      const own = keysIn(text)
+      return 2 * own.filter((key) => keys.has(key)).length > own.length
+    }
+    const inside = this.#repository.walk(chart).filter((file) => {
+      const path = file.slice(chart.length + 1)
+      return !NOT_DEPLOYED.test(path) && (MORE_VALUES.test(path) || hasItsKeys(codeOf(file)))
+    })
+    const outside = [...this.#all()]
+      .filter(([file, text]) => /\.ya?ml$/.test(file) && hasItsKeys(text))
+      .filter(([file]) => !this.#isInChart(file) && !this.#isManifest(file))
+    return [...inside, ...outside.map(([file]) => file)].map((file) => {
+      const path = this.#repository.nameOf(file)
+      const command = `npx zonefall survey -f ${shellWord(name)} --values ${shellWord(path)}`
+      return {
+        path,
+        reason: `The chart was rendered with its own values, and not with ${path}.`,
+        command,
+      }
+    })
   }
 
   /** The first file that gives a variable another value than its default. */
@@ -138,6 +158,12 @@ export class OtherTools {
     this.#setters.set(name, found)
     // A container's variable that passes the value on doesn't set it.
     return found.filter(({ value }) => !value.startsWith(`\${${name}`))
+  }
+
+  #isInChart(file: string): boolean {
+    return foldersUp(dirname(file)).some((one) =>
+      this.#repository.passedFiles.has(join(one, 'Chart.yaml')),
+    )
   }
 
   #isManifest(file: string): boolean {
@@ -178,16 +204,24 @@ export function withVariable(name: string): string {
 /** Without the lines that are comments. */
 function codeOf(file: string): string {
   try {
-    return readText(file).text.replaceAll(/^[ \t]*(#|\/\/).*|\\\r?\n/gm, '')
+    return readText(file)
+      .text.replaceAll(/^[ \t]*(#|\/\/).*|\\\r?\n/gm, '')
+      .replaceAll(ONLY_CHECKS, '')
   } catch {
     return ''
   }
 }
 
+/** The keys at the top of a YAML file. */
+function keysIn(text: string): string[] {
+  return Array.from(text.matchAll(/^["']?([\w-]+)["']?:/gm), ([, key = '']) => key)
+}
+
 function installingLines(text: string): string {
+  if (!INSTALLS.test(text) && !CHANGES.test(text)) return ''
   return text
     .split('\n')
-    .filter((line) => INSTALLS.test(line))
+    .filter((line) => INSTALLS.test(line) || CHANGES.test(line))
     .join('\n')
 }
 

@@ -28,7 +28,13 @@ import {
   type RepositoryOptions,
 } from '../../../cluster/manifests/repository/repository.ts'
 import { Scratch } from '../../../cluster/manifests/repository/scratch.ts'
-import { invalid, type LeftOut, type Source } from '../../../cluster/manifests/repository/source.ts'
+import {
+  invalid,
+  type LeftOut,
+  type Source,
+  type Unapplied,
+  type Variable,
+} from '../../../cluster/manifests/repository/source.ts'
 
 export interface ReadOptions extends RepositoryOptions, Interests {
   readonly isSchema?: (path: string) => boolean
@@ -46,6 +52,8 @@ export interface Contents {
   readonly releases: readonly Release[]
   readonly leftOut: readonly LeftOut[]
   readonly schemas: readonly SchemaPath[]
+  /** See `OtherTools.setterOf`. */
+  readonly setterOf: (variable: Variable) => Unapplied | undefined
 }
 
 export interface SchemaPath {
@@ -134,7 +142,13 @@ class Reader {
         path: repository.nameOf(file),
         isNamed: this.#namedSchemas.includes(file),
       }))
-    return { sources: follower.sources, releases, leftOut: repository.leftOut, schemas }
+    return {
+      sources: follower.sources,
+      releases,
+      leftOut: repository.leftOut,
+      schemas,
+      setterOf: (variable) => follower.otherTools.setterOf(variable),
+    }
   }
 
   /** A folder without objects is a mistake, such as a chart whose output went elsewhere. */

@@ -1,6 +1,8 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { PreflightError } from '../../../base/model/errors.ts'
+import { recordAt } from '../../../base/std/fields.ts'
+import { isSops } from '../../../cluster/manifests/read/encrypted.ts'
 import { slug } from '../../../base/std/ids.ts'
 import { shellWord } from '../../../base/std/shell-word.ts'
 import { noObjectIn, parseManifests } from '../../../cluster/manifests/manifests.ts'
@@ -81,8 +83,18 @@ export async function readInstalledChart(
   parent: Source,
 ): Promise<RenderedChart> {
   const { name, namespace, helm, by } = install
-  const { inline, files = [], set = [], elsewhere = [] } = helm ?? {}
-  const lacks = [...elsewhere]
+  const { inline, files = [], set = [], elsewhere = [], keys = {} } = helm ?? {}
+  const shared = elsewhere.map((id) => {
+    const found = parent.objects.filter(
+      ({ object }) => `${object.kind} ${object.metadata.name}` === id,
+    )
+    // Two entries for one ConfigMap have two keys.
+    const isOnly = found.length === 1 && elsewhere.indexOf(id) === elsewhere.lastIndexOf(id)
+    const text =
+      isOnly && !isSops(found[0]?.object) && recordAt(found[0]?.object, 'data')[keys[id] ?? '']
+    return typeof text === 'string' ? text : undefined
+  })
+  const lacks = elsewhere.filter((_, at) => shared[at] === undefined)
   const values = files.flatMap((file) => {
     const path = realPath(join(file.startsWith('/') ? root : folder, file))
     if (path !== undefined && repository.contains(path)) return path
@@ -92,9 +104,9 @@ export async function readInstalledChart(
   const args = [folder, ...values]
     .map((path) => repository.nameOf(path))
     .flatMap((path, at) => (at === 0 ? path : ['--values', path]))
-  if (inline !== undefined) {
+  for (const more of [...shared, inline].filter((one) => one !== undefined)) {
     const file = scratch.newPath()
-    writeFileSync(file, typeof inline === 'string' ? inline : JSON.stringify(inline))
+    writeFileSync(file, typeof more === 'string' ? more : JSON.stringify(more))
     values.push(file)
   }
   const options = {
@@ -108,12 +120,23 @@ export async function readInstalledChart(
   if (lacks.length > 0) {
     const reason = `Its chart was rendered without ${lacks.join(', ')}.`
     const command = `npx zonefall survey -f ${[...args, '--values', 'FILE'].map(shellWord).join(' ')}`
-    const unapplied = [{ path: fileOf(by.origin), reason, command }]
+    const unapplied = [
+      { path: fileOf(by.origin), reason, ...(!lacks.includes('its postRenderers') && { command }) },
+    ]
     return { source: { ...rendered, args: [], unapplied, noCommand: reason }, releases }
   }
-  if (inline === undefined && set.length === 0) return { source: { ...rendered, args }, releases }
+  if (elsewhere.length > 0) {
+    const noCommand = `Save the values of ${elsewhere.join(' and ')} as a file, and name that with --values.`
+    return { source: { ...rendered, args: [], noCommand }, releases }
+  }
+  // A template may depend on the name of the release.
+  if (inline === undefined && set.length === 0 && options.name === releaseNameOf(folder))
+    return { source: { ...rendered, args }, releases }
   // The object in the file has only placeholders for what a generator or Flux fills in.
-  if (by.object.kind === 'ApplicationSet' || wasSubstituted(by)) {
+  if (
+    (inline !== undefined || set.length > 0) &&
+    (by.object.kind === 'ApplicationSet' || wasSubstituted(by))
+  ) {
     const noCommand = `Its values are filled into ${by.origin}. Save them as a file, and name that with --values.`
     return { source: { ...rendered, args: [], noCommand }, releases }
   }
