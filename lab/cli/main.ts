@@ -67,6 +67,7 @@ program
       `version of Kubernetes (default: ${DEFAULT_VERSION})`,
     ).choices(LAB_VERSIONS),
   )
+  .option('--any-kubernetes', 'without --kubernetes, take a version that need not be compiled')
   .option('--zones <n>', 'number of zones (default: 3)', wholeNumber)
   .option('--nodes-per-zone <n>', 'number of machines in each zone (default: 1)', wholeNumber)
   .addOption(
@@ -134,6 +135,7 @@ program
       paths(),
       {
         kubernetes: flags.kubernetes,
+        anyKubernetes: flags.anyKubernetes,
         zones: flags.zones,
         nodesPerZone: flags.nodesPerZone,
         shape: flags.shape,
@@ -330,6 +332,7 @@ interface UpFlags {
   json?: true
   tied?: true
   kubernetes?: LabVersion
+  anyKubernetes?: true
   zones?: number
   nodesPerZone?: number
   shape?: LabShape

@@ -1,3 +1,8 @@
+import {
+  DEFAULT_VERSION,
+  DOWNLOADED_VERSION,
+  type LabVersion,
+} from '../../lib/base/model/kubernetes-version.ts'
 import { BuildProgress } from '../artifacts/build-progress.ts'
 import { type ArtifactProgress, Cache } from '../artifacts/cache.ts'
 import {
@@ -81,6 +86,16 @@ export async function releaseToTake(
 ): Promise<ReleaseArchive | undefined> {
   if (process.env['ZONEFALL_LAB_CACHE'] || (await areBuilt({ kubernetes }))) return undefined
   return readReleaseArchive(versionOf(labKeys()))
+}
+
+/** A machine that has only the compiled Kubernetes, or gets it from an archive, may have no way to download another. */
+export async function soonestVersion(cache: Cache = new Cache()): Promise<LabVersion> {
+  const has = async (version: LabVersion): Promise<boolean> =>
+    (await missingRecipes({ only: [`kubernetes-${version}`], cache })).length === 0
+  if (await has(DOWNLOADED_VERSION)) return DOWNLOADED_VERSION
+  return ownArchive() !== undefined || (await has(DEFAULT_VERSION))
+    ? DEFAULT_VERSION
+    : DOWNLOADED_VERSION
 }
 
 /** The path or URL of the archive that the user has named. `none` asks for a build. */

@@ -31,7 +31,7 @@ import { checkDiskForImages, checkMachine } from './machine-check.ts'
 import { readStatus } from './control.ts'
 import { differencesOf } from './differences.ts'
 import { refuseTooManyNodes } from './node-count.ts'
-import { prepareHost } from './prepare-host.ts'
+import { prepareHost, soonestVersion } from './prepare-host.ts'
 import { refreshImages } from './refresh-images.ts'
 import { refuseOtherLab } from './refuse-other-lab.ts'
 import { DEFAULT_VERSION, type LabVersion } from '../../lib/base/model/kubernetes-version.ts'
@@ -42,6 +42,8 @@ const UNUSED_DAYS = 14
 export interface UpOptions {
   /** Default: the version of the lab that is up already, or the newest. */
   readonly kubernetes?: LabVersion | undefined
+  /** Without `kubernetes`: take the version that is there soonest. */
+  readonly anyKubernetes?: boolean | undefined
   /** Number of zones. Default: that of the lab that is up already, or three. */
   readonly zones: number | undefined
   /** Default: that of the lab that is up already, or one. */
@@ -110,9 +112,11 @@ export async function up(
   onEvent: (event: BootEvent) => void,
 ): Promise<LabAccess> {
   const shape = options.shape ?? plainShape(options.zones, options.nodesPerZone)
+  const kubernetes =
+    options.kubernetes ?? (options.anyKubernetes ? await soonestVersion() : DEFAULT_VERSION)
   if ((await liveDaemon(paths)) === undefined) {
     refuseTooManyNodes(nodeCountOf(shape))
-    await checkMachine({ paths, kubernetes: options.kubernetes, zones: nodeCountOf(shape) })
+    await checkMachine({ paths, kubernetes, zones: nodeCountOf(shape) })
     loadModules(onEvent)
     await unified?.emptyTopOfContainer()
   }
@@ -169,7 +173,7 @@ export async function up(
   await writeDigests(paths.realImages)
   await rm(`${paths.logs}.previous`, { recursive: true, force: true })
   await rename(paths.logs, `${paths.logs}.previous`).catch(() => undefined)
-  const { kubernetes = DEFAULT_VERSION, timers = 'eks', unkind = false, networkPolicy } = options
+  const { timers = 'eks', unkind = false, networkPolicy } = options
   const onDemand = networkPolicy ? [...wanted, 'network-policy' as const] : wanted
   if (unkind) onDemand.push('logind')
   const artifacts = await prepareHost({ kubernetes, onDemand, willBoot: true }, onEvent)

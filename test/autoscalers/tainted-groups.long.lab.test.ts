@@ -21,6 +21,7 @@ beforeAll(async () => {
     subnetIds,
   })
   await cluster.grant('--node-groups=zonefall-2')
+  await cluster.addNeighbour('us-east-1a', {}, '64Mi')
 }, LONG.timeout)
 
 afterAll(() => cluster.lab[Symbol.asyncDispose]())

@@ -12,6 +12,13 @@ export function lacksPodZoneLabels(version: string): boolean {
 export const LAB_VERSIONS = ['1.31', '1.32', '1.33', '1.34', '1.36'] as const
 export type LabVersion = (typeof LAB_VERSIONS)[number]
 export const DEFAULT_VERSION = '1.36' satisfies LabVersion
+/** The newest version that is downloaded. The default one has to be compiled. */
+export const DOWNLOADED_VERSION = '1.34' satisfies LabVersion
+
+/** The lab's version for a cluster of this one: the same, or else the next newer. */
+export function nearestLabVersion(version: string): LabVersion {
+  return LAB_VERSIONS.find((one) => minorVersion(one) >= minorVersion(version)) ?? DEFAULT_VERSION
+}
 
 /** Says so if a copy would run on another version than its original. */
 export function otherVersionNote(
@@ -20,7 +27,7 @@ export function otherVersionNote(
 ): string | undefined {
   const minor = minorVersion(original)
   if (minor === minorVersion(ofLab)) return undefined
-  const nearest = LAB_VERSIONS.find((one) => minorVersion(one) >= minor) ?? DEFAULT_VERSION
+  const nearest = nearestLabVersion(original)
   const advice =
     nearest === ofLab ? '--kubernetes offers no nearer version' : `Add --kubernetes ${nearest}`
   return `The original runs on Kubernetes ${original}, and its copy on ${ofLab}. ${advice}.`

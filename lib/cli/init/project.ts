@@ -1,6 +1,7 @@
 import { existsSync, globSync, readFileSync } from 'node:fs'
 import { createRequire } from 'node:module'
 import { resolve } from 'node:path'
+import { DEFAULT_VERSION, DOWNLOADED_VERSION } from '../../base/model/kubernetes-version.ts'
 import { quote, type TemplateFacts } from '../../runner/config/template.ts'
 
 export const TSCONFIG_FILE = 'tsconfig.json'
@@ -74,12 +75,25 @@ export function knownSettings(facts: TemplateFacts): string[] {
 
 /** A config file with only what is known, and the two settings that most projects need first. */
 export function shortConfig(facts: TemplateFacts = {}): string {
-  const known = knownSettings(facts)
+  const version = `kubernetes: ${quote(facts.kubernetes ?? DOWNLOADED_VERSION)}`
+  return configWith([
+    ...knownSettings(facts).map((line) => `${line},`),
+    `// The lab's version, which should be your cluster's. ${DEFAULT_VERSION} has to be compiled first.`,
+    `${version},`,
+  ])
+}
+
+/** The texts that a plain `init` writes, and that earlier releases wrote. */
+export function blankConfigs(): string[] {
+  return [shortConfig(), configWith([])]
+}
+
+function configWith(lines: readonly string[]): string {
   return `import { defineConfig } from 'zonefall/config'
 
 // All settings are optional. This command explains each: npx zonefall init --print
 export default defineConfig({
-${known.map((line) => `  ${line},\n`).join('')}  databases: {
+${lines.map((line) => `  ${line}\n`).join('')}  databases: {
     // The manifests or the Helm chart of your database. Its scenarios go into scenarios/orders/.
     // A list adds a schema or a Job from another folder: ['./deploy/orders', './db/schema.cql'].
     // orders: { manifests: './deploy/orders' },

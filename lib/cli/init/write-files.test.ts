@@ -144,6 +144,13 @@ test("a cluster's settings replace the blank ones of a plain init, and no others
   expect(read(CONFIG)).toBe('first')
 })
 
+test("a cluster's settings replace the blank ones of an earlier release too", async () => {
+  writeFileSync(CONFIG, shortConfig().replace(/ {2}\/\/ The lab's version.*\n.*\n/, ''))
+  expect(read(CONFIG)).not.toContain('kubernetes')
+  await forCluster('first')
+  expect(read(CONFIG)).toBe('first')
+})
+
 test('a file that init has not written counts as edited', async () => {
   writeFileSync(INIT_FILES.rbac, 'mine')
   await expect(forCluster('first', true)).rejects.toThrow('may have your edits')

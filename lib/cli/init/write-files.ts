@@ -9,7 +9,7 @@ import { PreflightError } from '../../base/model/errors.ts'
 import { configTemplate } from '../../runner/config/template.ts'
 import { type FileState, recordWritten, stateOf } from '../generated-files.ts'
 import { INIT_FILES } from './steps.ts'
-import { shortConfig } from './project.ts'
+import { blankConfigs, shortConfig } from './project.ts'
 
 const consentSchema = z.object({
   data: z.object({ clusterUid: z.string() }).catchall(z.string().catch('')),
@@ -108,7 +108,7 @@ async function lacksOf({ [INIT_FILES.consent]: text = '' }: Files): Promise<stri
 /** The config file of a plain `init` has no setting, so nothing is lost if a cluster's replaces it. */
 async function fillsBlankConfig(name: string, text: string): Promise<boolean> {
   if (name !== CONFIG_FILE || text === shortConfig()) return false
-  return (await readFile(name, 'utf8').catch(() => undefined)) === shortConfig()
+  return blankConfigs().includes(await readFile(name, 'utf8').catch(() => ''))
 }
 
 function configInUse(): string {
@@ -118,7 +118,7 @@ function configInUse(): string {
 /** A config file in JavaScript counts too, because the new one would be read in its place. */
 function stateOfConfig(text: string): Promise<FileState> {
   const name = configInUse()
-  return stateOf(name, name === CONFIG_FILE ? [text, shortConfig(), configTemplate()] : [])
+  return stateOf(name, name === CONFIG_FILE ? [text, ...blankConfigs(), configTemplate()] : [])
 }
 
 function refuseOtherNames(force: Force, names: readonly string[]): void {

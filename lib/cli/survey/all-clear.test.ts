@@ -133,6 +133,9 @@ test("the command leaves out a stranger in the database's folder, and a broken k
   const stranger = workload('Job', 'topics', { image: 'busybox' })
   const [plain] = (await surveyOf({ 'k8s/db.yaml': ring(), 'k8s/topics.yaml': stranger })).databases
   expect(plain?.run).toMatch(/--manifests \S+k8s\/db\.yaml$/)
+  const helper = workload('Deployment', 'repair', { image: 'a', command: ['cqlsh', 'ring'] })
+  const [helped] = (await surveyOf({ 'k8s/db.yaml': ring(), 'k8s/repair.yaml': helper })).databases
+  expect(helped?.run).toMatch(/--manifests \S+k8s$/)
   const files = {
     'a/db.yaml': ring(),
     'a/kustomization.yaml': { resources: ['db.yaml', 'absent.yaml'] },

@@ -6,7 +6,7 @@ import {
   type Source,
   type SourcePath,
 } from '../../cluster/manifests/repository/source.ts'
-import { belongingsOf } from '../../discovery/topology/belongings.ts'
+import { belongingsOf, workloadsTalkingTo } from '../../discovery/topology/belongings.ts'
 import { shellWord } from '../../base/std/shell-word.ts'
 import { PreflightError } from '../../base/model/errors.ts'
 import { refuseRemovedApis } from '../../cluster/manifests/manifests.ts'
@@ -131,7 +131,7 @@ export function evidentRisk(
 
 /**
  * The plain files and folders with what belongs to the database. The paths that the user named count whole, unless
- * they hold a rival. Its own folder counts without the files of other workloads.
+ * they hold a rival. Its own folder counts without the files of workloads that have nothing to do with it.
  */
 function neededPaths(
   { args, command, paths = [], objects }: Source,
@@ -157,15 +157,22 @@ function neededPaths(
     holdsAny(file, rivals) || file.objects.some(({ object }) => WITH_PODS.test(object.kind ?? ''))
   // Its operator may be among the other workloads of its folder.
   const needsOperator = parts.some(({ kind }) => !WITH_PODS.test(kind))
+  let talking: ReadonlySet<string> | undefined
   const isStranger = (one: ManifestObject): boolean =>
-    WITH_PODS.test(one.object.kind ?? '') && !belongings.has(one)
+    WITH_PODS.test(one.object.kind ?? '') &&
+    !belongings.has(one) &&
+    !(talking ??= workloadsTalkingTo(database)).has(
+      `${one.object.kind}/${one.object.metadata.name}`,
+    )
   const narrow = (path: SourcePath): SourcePath[] => {
     const isOwn = holdsAny(path, workloads)
     const isWhole = path.isNamed || (isOwn && (needsOperator || !path.objects.some(isStranger)))
     if (isWhole && !holdsAny(path, rivals)) return [path]
     if (!path.objects.some((one) => belongings.has(one))) return []
     const files = path.isPlainFolder ? filesOf(path.objects) : [path]
-    const needed = files.filter((file) => isNeeded(file) || (isOwn && !hasPods(file)))
+    const isKept = (file: SourcePath): boolean =>
+      holdsAny(path, rivals) ? !hasPods(file) : !file.objects.some(isStranger)
+    const needed = files.filter((file) => isNeeded(file) || (isOwn && isKept(file)))
     return needed.length === files.length ? [path] : needed
   }
   const needed = [...paths.flatMap(narrow), ...filesOf(borrowed).filter(isNeeded)]

@@ -26,6 +26,8 @@ export interface LabTargetOptions {
   /** Whether the lab also imitates what is slow on EKS, such as late faults and image pulls. */
   readonly unkind?: boolean
   readonly kubernetes?: string
+  /** Without `kubernetes`: whether an older version will do, which need not be compiled. */
+  readonly anyKubernetes?: boolean | undefined
   /** Path of the IAM policy for the lab's key; by default the key may do everything. */
   readonly iamPolicy?: string
   /** The same for the roles `zonefall-heal` and `zonefall-fis`, by name. */
@@ -117,6 +119,7 @@ async function startLab(
     ...(options.shape ? ['--shape', JSON.stringify(options.shape)] : []),
     ...(options.timers === undefined ? [] : ['--timers', options.timers]),
     ...(options.kubernetes === undefined ? [] : ['--kubernetes', options.kubernetes]),
+    ...(options.anyKubernetes ? ['--any-kubernetes'] : []),
     ...(options.unkind ? ['--unkind'] : []),
     ...(options.iamPolicy === undefined ? [] : ['--iam-policy', options.iamPolicy]),
     ...Object.entries(options.rolePolicies ?? {}).flatMap((one) => [

@@ -115,6 +115,21 @@ function setupWorkloads(database: DiscoveredDatabase): string[] {
     .flatMap(({ pods }) => pods.map(({ workload }) => workload))
 }
 
+/** `Deployment/api` for each workload of its namespace that names one of its hosts, or runs one of its clients. */
+export function workloadsTalkingTo(database: DiscoveredDatabase): Set<string> {
+  const clients = database.system?.clients ?? []
+  const talking = database.around
+    .fromScripts(database.namespace, allIn)
+    .filter(
+      (one) => namesHostOf(one, database) || one.pods.some((pod) => speaksThrough(pod, clients)),
+    )
+  return new Set(talking.flatMap(({ pods }) => pods.map(({ workload }) => workload)))
+}
+
+function allIn(_all: string, workloads: readonly Configuration[]): readonly Configuration[] {
+  return workloads
+}
+
 function candidatesIn(
   _all: string,
   workloads: readonly Configuration[],

@@ -194,7 +194,7 @@ export const settingsSchema = z.strictObject({
    * falls back on those builds.
    */
   labImages: z.enum(['auto', 'real', 'own']).meta({ default: 'auto' }).exactOptional(),
-  /** The lab's version. */
+  /** The lab's version. Without it, most samples run on 1.34, which need not be compiled. */
   kubernetes: z
     .enum(LAB_VERSIONS, `expected one of ${LAB_VERSIONS.join(', ')}, in quotes`)
     .meta({ default: DEFAULT_VERSION })

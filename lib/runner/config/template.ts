@@ -7,6 +7,8 @@ export interface TemplateFacts {
   readonly region?: string
   readonly account?: string
   readonly nodeGroups?: readonly string[]
+  /** The lab's version that is nearest to the cluster's. */
+  readonly kubernetes?: string
 }
 
 /**

@@ -24,3 +24,29 @@ test.for(SETUPS)('a run of %s asks the lab for no image of another setup', async
     expect(SETUPS.filter((setup) => asked.some((image) => image.includes(setup)))).toEqual([chosen])
   }
 })
+
+test.for([
+  ['cassandra', false, true],
+  ['cassandra', true, undefined],
+  ['valkey-cluster', false, undefined],
+] as const)(
+  '%s, as the team’s own: %s, may run on any Kubernetes: %s',
+  async ([setup, isOwn, any]) => {
+    const known = [
+      {
+        id: `${setup}/a/one`,
+        file: `scenarios/${setup}/a.scenario.ts`,
+        title: 'one',
+        options: { tags: [] },
+      },
+    ]
+    const manifests = isOwn ? { [setup]: join(INSTALL_ROOT, 'manifests', setup) } : {}
+    const { place } = await planRun(known, {
+      target: 'lab',
+      out: 'reports',
+      filters: [setup],
+      manifests,
+    })
+    expect(place.anyKubernetes).toBe(any)
+  },
+)

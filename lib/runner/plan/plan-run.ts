@@ -6,6 +6,7 @@ import { chooseTarget, type TargetOptions } from '../project/choose-target.ts'
 import { labFor } from '../project/lab-for.ts'
 import { setupManifests, setupsOf } from '../project/setup-manifests.ts'
 import { neededOnLab } from '../../discovery/recognition/recognize.ts'
+import { ZONE_FIELD } from '../../discovery/topology/zone-label.ts'
 import { operatorsNamespace } from './check-options.ts'
 import { type ChosenRun, chooseRun, type RunRequest } from './choose-run.ts'
 import { imagesOfUser } from './images.ts'
@@ -39,6 +40,8 @@ export async function planRun(
   const [tooOld] = kubernetes ? judgeVersion(objects, kubernetes).refusals : []
   if (tooOld)
     throw new PreflightError(tooOld.text, { hint: 'Choose a newer one with --kubernetes.' })
+  // A team's manifests get the newest version, and so do the samples whose pods read their zone.
+  const isOfSamples = !operators && setupsOf(selected).every((setup) => !manifests[setup])
   const place: TargetOptions = {
     ...request,
     ...reach,
@@ -49,6 +52,7 @@ export async function planRun(
       ? { namespace: operators.namespace }
       : await operatorsNamespace(selected, manifests, request.namespace)),
     ...(kubernetes && { kubernetes }),
+    ...(isOfSamples && !JSON.stringify(objects).includes(ZONE_FIELD) && { anyKubernetes: true }),
     ...(timers && { timers }),
     ...(unkind && { unkind }),
   }

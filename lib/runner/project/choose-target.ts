@@ -23,6 +23,8 @@ export interface TargetOptions {
   readonly keep?: boolean
   readonly timers?: (typeof TIMERS)[number]
   readonly kubernetes?: LabVersion
+  /** See `LabTargetOptions`. */
+  readonly anyKubernetes?: boolean
   readonly unkind?: boolean
   readonly shape?: LabShape
   /** All images that will be deployed, because the lab builds or pulls some only on request. */
@@ -49,6 +51,7 @@ export async function chooseTarget(options: TargetOptions): Promise<Target> {
       namespace: namespace ?? 'default',
       keep,
       ...(options.kubernetes && { kubernetes: options.kubernetes }),
+      anyKubernetes: options.anyKubernetes,
       ...(options.shape && { shape: options.shape }),
       ...(timers === undefined ? {} : { timers }),
       ...(options.unkind ? { unkind: true } : {}),
