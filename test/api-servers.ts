@@ -5,7 +5,13 @@ import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
 import { z } from 'zod'
 import { randomLetters } from '../lib/base/std/ids.ts'
-import { startTestApiServer, type TestApiServer } from '../lib/cluster/kube/testing/api-server.ts'
+import { DEFAULT_VERSION } from '../lib/base/model/kubernetes-version.ts'
+import { buildArtifact } from '../lib/traffic/driver/testing/build-artifact.ts'
+import {
+  findBinary,
+  startTestApiServer,
+  type TestApiServer,
+} from '../lib/cluster/kube/testing/api-server.ts'
 import { type Loan, POOL_VARIABLE } from '../lib/cluster/kube/testing/borrow-api-server.ts'
 
 interface Pooled {
@@ -28,6 +34,10 @@ const rangeSchema = z.object({
 
 /** vitest's global setup. Each connection to its socket has an API server to itself, until it closes. */
 export async function setup(): Promise<() => Promise<void>> {
+  // `npm test` leaves only a downloaded Kubernetes, and these tests use the compiled one.
+  await findBinary('kube-apiserver').catch(async () => {
+    for (const name of [`kubernetes-${DEFAULT_VERSION}`, 'node-rootfs']) await buildArtifact(name)
+  })
   const stack = new AsyncDisposableStack()
   const free: Pooled[] = []
   const take = async (): Promise<Pooled> => {
