@@ -27,6 +27,12 @@ export const GOOD_NIGHT: Morning = {
 }
 export const GOOD_OUTAGE: Morning = { outcomes: { 'outage-1': 'pass' }, remains: [] }
 
+/** The taints of dedicated node groups. The other team tolerates them too. */
+export const TAINTS = [
+  { key: 'team', value: 'qa', effect: 'NoSchedule' },
+  { key: 'chaos', value: '', effect: 'NoExecute' },
+] as const
+
 const reportSchema = z.object({
   results: z.array(z.object({ id: z.string(), outcome: z.string() })),
 })
@@ -91,6 +97,7 @@ export class SizedCluster {
     const app = { app: `web-${crypto.randomUUID().slice(0, 6)}` }
     const spec = {
       nodeSelector: { ...labels, 'topology.kubernetes.io/zone': zone },
+      tolerations: [...TAINTS],
       terminationGracePeriodSeconds: 1,
       containers: [
         { name: 'web', image: 'registry.k8s.io/pause:3.10', resources: { requests: { memory } } },

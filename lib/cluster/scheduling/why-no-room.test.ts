@@ -50,6 +50,7 @@ describe('whyNoRoom', () => {
         zones: [],
         lacksOnlyRoom: true,
         isForGood: false,
+        tainted: [],
       },
     ])
   })
