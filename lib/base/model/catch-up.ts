@@ -32,6 +32,8 @@ export const catchUpSchema = z.object({
   pod: z.string(),
   /** From the beginning of the heal. Unless it got the writes, the end of the wait. */
   ms: z.number(),
+  /** Set if the times count from the effect of a fault that nothing can prolong, such as a kill. */
+  isFromEffect: z.literal(true).exactOptional(),
   /** When its pod was Ready, from the same moment. */
   readyMs: z.number().exactOptional(),
   /** Says which probe has killed it meanwhile, and how to avoid that. */

@@ -4,10 +4,11 @@ import { formatDuration } from '../std/text.ts'
 export function catchUpSentences(catchUp: CatchUp | undefined): string[] {
   if (!catchUp) return []
   const { state, pod, ms, probeKill } = catchUp
-  const had = `${pod} had all earlier writes ${formatDuration(ms)} after the heal began`
+  const when = `${formatDuration(ms)} after ${catchUp.isFromEffect ? 'the fault' : 'the heal began'}`
+  const had = `${pod} had all earlier writes ${when}`
   const texts = {
     'caught-up': `${had}.`,
-    behind: `${pod} still lacked earlier writes ${formatDuration(ms)} after the heal began.`,
+    behind: `${pod} still lacked earlier writes ${when}.`,
     'falling-behind': `${had}, but it falls further behind under this load.`,
     unknown: `zonefall can't tell when ${pod} had caught up.`,
   }

@@ -237,7 +237,8 @@ function faultFigures(numbers: FaultNumbers, byStops: boolean): Figure[] {
 function catchUpFigures(catchUp: CatchUp | undefined): Figure[] {
   if (!catchUp || catchUp.state === 'unknown') return []
   const { state, ms, readyMs = 0 } = catchUp
-  return [{ ...time('catch-up', 'caught up after', ms, state === 'caught-up'), waitedMs: readyMs }]
+  const key = catchUp.isFromEffect ? 'catch-up-from-effect' : 'catch-up'
+  return [{ ...time(key, 'caught up after', ms, state === 'caught-up'), waitedMs: readyMs }]
 }
 
 function backFigure(atMs: number, recovery: RecoveryTime | undefined): Figure {

@@ -52,7 +52,9 @@ export async function awaitRecovery(
   // It goes on by itself if it is given up.
   waiting.catch(() => undefined)
   const givenUp =
-    name === undefined ? returning?.killedInVain.then(() => 'A server did not start.') : undefined
+    name === undefined
+      ? returning?.killedInVain.then(() => 'The run stopped waiting for it.')
+      : undefined
   const problem = await Promise.race([waiting, givenUp ?? waiting])
   if (problem !== undefined) {
     if (name !== undefined) stop(context, `${name} did not recover. Look after it now: ${problem}`)

@@ -110,7 +110,9 @@ class FaultSteps<Params, Plan extends FaultPlan, Effect extends FaultEffect> {
       ...active,
       heal: (options) => this.#heal(active, watch, options),
     })
-    recordOf(context, id).seen = { handle, watch }
+    const record = recordOf(context, id)
+    record.seen = { handle, watch }
+    ReturnWatch.begin(context, record, 'effect')
     return handle
   }
 
@@ -137,6 +139,7 @@ class FaultSteps<Params, Plan extends FaultPlan, Effect extends FaultEffect> {
     const record = new FaultRecord({ id, fault, plan, limit: guards.outage.limit, timeline })
     const { caused } = context.faultState
     if (caused.length === 0) context.atEnd(async () => tellHoldEffect(context))
+    ReturnWatch.before(record, caused)
     caused.push(record)
     await closeSessions(context, plan)
     this.#noteSeen = context.control.fault?.(titleOf(fault))
@@ -256,7 +259,7 @@ async function checkAndHeal(
   await using others = new AsyncDisposableStack()
   for (const { seen } of faultState.caused)
     if (seen) others.defer(await seen.watch.beforeHeal(active.plan))
-  ReturnWatch.begin(context, record)
+  ReturnWatch.begin(context, record, 'heal')
   const healing = seams.heal(() => active.heal(options))
   await (record.returning?.unlessKilled(healing) ?? healing)
 }

@@ -65,7 +65,7 @@ export class FaultRecord {
   hasLostItsPod = false
   /** Set by `underLoad`. */
   holding: Holding | undefined
-  /** Set when its heal begins, if clients run then. */
+  /** Set when its servers are free to return, if clients run then. */
   returning: Returning | undefined
   readonly #timeline: Timeline
 

@@ -22,22 +22,28 @@ const KILLS_IN_VAIN = 3
 /** The wait for a figure that decides nothing. */
 const UNASKED_WAIT_MS = 60_000
 
-/** Watches the servers that a fault has hit, from the beginning of its heal under load. */
+/**
+ * Watches the servers that a fault has hit under load, from the moment when they are free to return. That is the
+ * beginning of its heal, or its effect if nothing can prolong it.
+ */
 export class ReturnWatch implements Returning {
   readonly #context: ScenarioContext
   readonly #kills: ProbeKills
   readonly #killed = Promise.withResolvers<void>()
   readonly #stop = new AbortController()
   readonly #beganMs: number
+  readonly #isFromEffect: boolean
   readonly #outage = new OutageEstimate()
   #catchUp: CatchUpWatch | undefined
   #result: CatchUp | undefined
 
-  /** Begins a watch, unless no clients run. It never delays the heal. */
-  static begin(context: ScenarioContext, fault: FaultRecord): void {
+  /** Begins a watch, unless no clients run or the fault has one. It never delays the heal. */
+  static begin(context: ScenarioContext, fault: FaultRecord, moment: 'effect' | 'heal'): void {
     const { state, faultState } = context
-    if (!state.deployment || !faultState.loggedIds) return
-    const watch = new ReturnWatch(context)
+    const isHeld = faultState.caused.some((one) => one.canBeHeld && one.awaitsHeal)
+    if (!state.deployment || !faultState.loggedIds || fault.returning) return
+    if (moment === 'effect' && isHeld) return
+    const watch = new ReturnWatch(context, moment === 'effect')
     fault.returning = watch
     watch.#run(state.deployment, fault).catch(() => {
       // A goal must not be met just because nothing was measured.
@@ -48,8 +54,25 @@ export class ReturnWatch implements Returning {
     context.atEnd(async () => watch.#stop.abort())
   }
 
-  private constructor(context: ScenarioContext) {
+  /** Keeps a new fault from counting towards the return from an earlier one that had no hold. */
+  static before(next: FaultRecord, earlier: readonly FaultRecord[]): void {
+    for (const fault of earlier) {
+      const watch = fault.returning
+      const isHitAgain = fault.plan.touches.some((one) => next.plan.touches.includes(one))
+      if (!(watch instanceof ReturnWatch && watch.#isFromEffect)) continue
+      if (watch.#result || !(next.canBeHeld || isHitAgain)) continue
+      const { soFar } = watch.#catchUp ?? {}
+      if (soFar?.state === 'caught-up') watch.#result = soFar
+      else {
+        watch.#stop.abort()
+        fault.returning = undefined
+      }
+    }
+  }
+
+  private constructor(context: ScenarioContext, isFromEffect: boolean) {
     this.#context = context
+    this.#isFromEffect = isFromEffect
     this.#kills = new ProbeKills(context.run.cluster)
     this.#beganMs = context.run.timeline.nowMs()
   }
@@ -109,6 +132,7 @@ export class ReturnWatch implements Returning {
     const [longestOutage, kill] = [this.#outage.result, this.probeKill]
     const data = {
       ...(this.#result ?? watch.soFar),
+      ...(this.#isFromEffect && { isFromEffect: true as const }),
       ...(kill && { probeKill: `${kill.reason} ${kill.fix}` }),
       ...(longestOutage && { longestOutage }),
     }
@@ -165,7 +189,9 @@ export class ReturnWatch implements Returning {
         if (this.#kills.count >= KILLS_IN_VAIN) this.#killed.resolve()
       }),
       repeat(async () => {
-        if (this.#catchUp) this.#result ??= await this.#catchUp.look(await deployment.placements())
+        if (!this.#catchUp || this.#result) return
+        const found = await this.#catchUp.look(await deployment.placements())
+        this.#result ??= found
       }),
     ])
   }
