@@ -182,6 +182,14 @@ const apart = (folder: string, object: object) => ({
 })
 
 test.for<[string, Files, string]>([
+  ['one zone', apart('infra', pool('a')), UNREAD],
+  ['three zones', apart('infra', pool('a', 'b', 'c')), CLEAR],
+  ['three zones together', { ...apart('x', pool('a')), ...apart('y', pool('b', 'c')) }, CLEAR],
+])('a ring that selects no nodes, beside NodePools with %s', async ([, files, answer]) => {
+  expect(await answerOf({ 'k8s/ring.yaml': ring(), ...files })).toBe(answer)
+})
+
+test.for<[string, Files, string]>([
   ['one zone', { 'k8s/pool.yaml': pool('a') }, AT_RISK],
   ['two zones', { 'k8s/pool.yaml': pool('a', 'b') }, AT_RISK],
   ['three zones', { 'k8s/pool.yaml': pool('a', 'b', 'c') }, CLEAR],

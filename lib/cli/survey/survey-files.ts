@@ -40,6 +40,7 @@ import {
   narrowPoolsOf,
   poolsAround,
   unappliedClasses,
+  unappliedDefaultPools,
   unappliedOf,
   unappliedPool,
 } from './unapplied.ts'
@@ -153,6 +154,7 @@ function surveySource(
     (one) => [
       ...unappliedOf(source, leftOut, objectsOf(one.outlook, byName)),
       ...narrowPoolsOf(one, disputed).map(unappliedPool),
+      ...unappliedDefaultPools(one, pools),
       ...unappliedClasses(source, objectsOf(one.outlook, byName), classes),
       ...defaultsInSchemas(one).flatMap((variable) => setterOf(variable) ?? []),
     ],

@@ -14,6 +14,7 @@ import {
   isNarrow,
   type KnownPool,
   knownPools,
+  narrowDefaultsOf,
   poolsOf,
 } from '../../discovery/topology/known-pools.ts'
 
@@ -97,6 +98,18 @@ export function unappliedPool({ name, origin }: KnownPool): Unapplied {
     path: fileOf(origin),
     reason: `${origin} limits the zones of the NodePool ${name}, but the repository has another pool of that name. Name the right one and the database, each with -f.`,
   }
+}
+
+/** The cluster may have no other nodes than those of the repository's pools. */
+export function unappliedDefaultPools(
+  { members }: DiscoveredDatabase,
+  pools: readonly KnownPool[],
+): Unapplied[] {
+  const narrow = new Set(members.flatMap(({ template }) => narrowDefaultsOf(template, pools)))
+  return [...narrow].map(({ name, origin }) => ({
+    path: fileOf(origin),
+    reason: `Its pods select no nodes, and the NodePool ${name} of ${origin} has fewer than three zones. Select the nodes that they run on.`,
+  }))
 }
 
 /** A class whose volumes may be in fewer than three zones. */

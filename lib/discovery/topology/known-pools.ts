@@ -86,7 +86,7 @@ export function poolsOf(pod: V1Pod, pools: readonly KnownPool[]): KnownPool[][] 
       ? pools.some((pool) => has(pool, { key, operator }))
       : operator === 'In' &&
         values.every((value) => pools.some((pool) => has(pool, { key, operator, values: [value] })))
-  return requiredOf(pod, (key) => !OF_ANY_NODE.test(key) && !isZoneOrIdKey(key)).map((term) => {
+  return requiredOf(pod, choosesNodes).map((term) => {
     const demands = term.filter(isDefined)
     return demands.length === 0
       ? []
@@ -94,6 +94,18 @@ export function poolsOf(pod: V1Pod, pools: readonly KnownPool[]): KnownPool[][] 
           (pool) => demands.every((one) => has(pool, one)) && toleratesAll(pod, { spec: pool }),
         )
   })
+}
+
+/** The pools that may take a pod which selects no nodes, if together they have fewer than three zones. */
+export function narrowDefaultsOf(pod: V1Pod, pools: readonly KnownPool[]): KnownPool[] {
+  if (requiredOf(pod, choosesNodes).flat().length > 0) return []
+  const open = pools.filter((pool) => toleratesAll(pod, { spec: pool }))
+  const named = open.map(({ zones }) => zones.find(({ operator }) => operator === 'In')?.values)
+  return named.every(Boolean) && new Set(named.flat()).size < 3 ? open : []
+}
+
+function choosesNodes(key: string): boolean {
+  return !OF_ANY_NODE.test(key) && !isZoneOrIdKey(key)
 }
 
 /** Gives a planned pod the zones of its pools as a node affinity, so that every rule sees them. */
