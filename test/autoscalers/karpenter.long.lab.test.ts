@@ -99,7 +99,7 @@ test('doctor and plan accept an empty pool, but an earlier consent gets no node 
 })
 
 test('a pool at its limit refuses the run before anything is deployed', async () => {
-  await cluster.admin.kubectl('patch nodepool db --type=merge -p {"spec":{"limits":{"cpu":1}}}')
+  await cluster.admin.kubectl('patch nodepool db --type=merge -p {"spec":{"limits":{"cpu":0}}}')
   const { code, output } = await cluster.call('etcd', ['run', ...ON_DB])
   expect(output).toMatch(
     /gets no node in us-east-1a for etcd[^]*limits[^]*Let karpenter\/db launch/,
