@@ -4,7 +4,7 @@ import { Cluster } from '../../../cluster/kube/client/cluster.ts'
 import { awaitsFirstNode } from '../../../cluster/targets/growth.ts'
 import type { StepEvent } from '../../../cluster/targets/target.ts'
 import { type ClearedTarget, runningOn, type Seen } from '../../preflight/for-run.ts'
-import { clientPeakOf } from '../../preflight/judges/room.ts'
+import { clientPeakOf, judgeRoom } from '../../preflight/judges/room.ts'
 import { prepareSetups } from '../../preflight/prepare-setup.ts'
 import { setupsOf } from '../../project/setup-manifests.ts'
 import type { SuperviseOptions } from '../supervise-options.ts'
@@ -49,9 +49,12 @@ export async function withFirstNodes(
     },
   )
   const { items: nodes } = await snapshot.core.listNode()
-  const needs = needsOf(setups, target, nodes, clientPeakOf(options, target))
+  const peak = clientPeakOf(options, target)
+  const needs = needsOf(setups, target, nodes, peak)
   const unmet = await unmetNeeds(snapshot, target, needs)
   if (unmet.length === 0) return { ...cleared, needs }
+  // No node is launched for a pod that could never start, and the refusal is that of `plan`.
+  await judgeRoom(snapshot, setups, target, peak)
 
   const zones = [...new Set(unmet.map(({ zone }) => zone))]
   const step = { id: 'new-nodes', text: `Ask the autoscaler for room in ${zones.join(', ')}` }
