@@ -123,6 +123,12 @@ test('the table says once that the lab has lowered the rate', () => {
   expect(view?.text).toMatch(/other zones\. It was 5\.$/)
 })
 
+test('a scenario is named once for a sentence that several of its faults have', () => {
+  const item = { check: HOLD_EVIDENCE, verdict: 'true', summary: 'It was ignored.' } as const
+  const [view] = closingViews({ ...summary, results: [{ ...outage, evidence: [item, item] }] })
+  expect(view?.findings.at(-1)?.items).toEqual([{ text: 'db/outage: It was ignored.' }])
+})
+
 test.for([1, 13])('all reports of %i passes say that --hold had no effect', (length) => {
   const item = { check: HOLD_EVIDENCE, verdict: 'true', summary: 'It was ignored.' } as const
   const results = Array.from({ length }, () => ({ ...outage, evidence: [item] }))

@@ -87,7 +87,7 @@ function itemsOf(
   textsOf: (result: ScenarioResult) => readonly string[],
 ): { text: string }[] {
   const all = results.flatMap((result) =>
-    textsOf(result).map((text) => ({ scenario: result.id, text })),
+    [...new Set(textsOf(result))].map((text) => ({ scenario: result.id, text })),
   )
   return [...Map.groupBy(all, ({ text }) => text)].map(([text, same]) => ({
     text: `${firstFew(
