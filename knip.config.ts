@@ -29,7 +29,7 @@ export default {
     'test/{replays/record,replays/recorder,mutants/try-mutants}.ts',
     'test/defects/cassandra/unchecked-migration.ts',
     'test/benches/{supervise,demo-process,hold-lease,kill-preload,switch-around,small-operator-pod}.ts',
-    'tools/{check/docs,check/compile-recipes,check/progress-reporter,cgroup-v2/serve-calls}.ts',
+    'tools/{check/docs,check/compile-recipes,check/progress-reporter,cgroup-v2/{make-disk,serve-calls}}.ts',
     'lab/{scheduler/testing/serve,testing/machine-on-v2}.ts',
     'lib/traffic/agent/testing/cassandra-agent.ts',
   ],

@@ -23,9 +23,9 @@ async function build(): Promise<void> {
     mkdirSync(dirname(join(DIST, file)), { recursive: true })
     copyFileSync(join(ROOT, file), join(DIST, file))
   }
-  const { allKeys } = await import('../lab/artifacts/ensure-artifacts.ts')
+  const { packedKeys } = await import('../lab/artifacts/ensure-artifacts.ts')
   const { PACKED_KEYS } = await import('../lab/artifacts/cache-key.ts')
-  writeFileSync(join(DIST, PACKED_KEYS), JSON.stringify([...allKeys()]))
+  writeFileSync(join(DIST, PACKED_KEYS), packedKeys())
   const { type, version, labArchive } = manifest
   writeFileSync(join(DIST, 'package.json'), JSON.stringify({ type, version, labArchive }))
   const { bundleSurvey } = await import('./bundle-survey.ts')

@@ -7,6 +7,7 @@ import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { z } from 'zod'
 import { $ } from 'zx'
+import { HOST_ARCHITECTURE } from '../lib/base/model/architectures.ts'
 import { INSTALL_ROOT } from '../lib/base/std/installation.ts'
 import manifest from '../package.json' with { type: 'json' }
 
@@ -18,7 +19,7 @@ test(
   async () => {
     await using folder = await mkdtempDisposable(join(tmpdir(), 'zonefall-release-'))
     const [assets, project] = [join(folder.path, 'assets'), join(folder.path, 'project')]
-    const archive = join(assets, `zonefall-lab-${version}.tar.zst`)
+    const archive = join(assets, `zonefall-lab-${version}-${HOST_ARCHITECTURE.name}.tar.zst`)
     const asked: unknown[] = []
     // Like GitHub, it sends the caller on to another address.
     await using server = createServer(({ url }, response) => {
@@ -50,13 +51,16 @@ test(
     await inProject`npm install --prefer-offline --no-audit --no-fund ${tarball}`
     const installed = await readFile(join(project, 'node_modules/zonefall/package.json'), 'utf8')
     expect(JSON.parse(installed)).toHaveProperty(
-      'labArchive.url',
-      `${url}/zonefall-lab-${version}.tar.zst`,
+      'labArchive.0.url',
+      `${url}/zonefall-lab-${version}-${HOST_ARCHITECTURE.name}.tar.zst`,
     )
 
     const { stdout } = await inProject`zonefall run etcd/each-zone/outage-1 --quick --timers short`
     expect(stdout).toContain('1 passed, 0 failed, 0 unknown')
-    expect(asked).toEqual([`/v${version}/zonefall-lab-${version}.tar.zst`, '/storage'])
+    expect(asked).toEqual([
+      `/v${version}/zonefall-lab-${version}-${HOST_ARCHITECTURE.name}.tar.zst`,
+      '/storage',
+    ])
     // Each build writes a log there.
     const logs = globSync('zonefall/logs/*', { cwd: env.XDG_CACHE_HOME })
     expect(logs.filter((log) => !log.endsWith('host-packages.log'))).toEqual([])

@@ -18,9 +18,12 @@ jobs:
     if: github.event_name == 'push' || github.event.pull_request.head.repo.full_name != github.repository
     strategy:
       matrix:
+        host: [ubuntu-24.04]
         part: [smoke, unit, lab]
+        include:
+          - { host: ubuntu-24.04-arm, part: smoke }
       fail-fast: false
-    runs-on: ubuntu-24.04
+    runs-on: ${{ matrix.host }}
     timeout-minutes: 120
     steps:
       - uses: actions/checkout@v7
@@ -31,4 +34,4 @@ jobs:
       - uses: ./.github/actions/keep-reports
         if: failure()
         with:
-          name: reports-${{ matrix.part }}
+          name: reports-${{ matrix.part }}-${{ matrix.host }}

@@ -8,8 +8,29 @@ permissions:
   contents: read
 
 jobs:
-  # It takes nothing from GitHub's cache, so all that it ships is built from the tag.
+  # These take nothing from GitHub's cache, so all that they ship is built from the tag.
+  arm64:
+    runs-on: ubuntu-24.04-arm
+    timeout-minutes: 120
+    steps:
+      - uses: actions/checkout@v7
+        with:
+          persist-credentials: false
+      - uses: actions/setup-node@v7
+        with:
+          node-version: 24
+          package-manager-cache: false
+      - run: npm ci && .ci/prepare-runner
+      - run: .ci/as-root npm run release -- --tag "$GITHUB_REF_NAME"
+      - uses: actions/upload-artifact@v7
+        with:
+          name: arm64
+          path: zonefall-*.tar.zst
+          compression-level: 0
+          retention-days: 1
+
   build:
+    needs: arm64
     runs-on: ubuntu-24.04
     timeout-minutes: 120
     steps:
@@ -21,6 +42,9 @@ jobs:
           node-version: 24
           package-manager-cache: false
       - run: npm ci && .ci/prepare-runner
+      - uses: actions/download-artifact@v8
+        with:
+          name: arm64
       - run: >-
           .ci/as-root npm run release -- --tag "$GITHUB_REF_NAME"
           --url "$GITHUB_SERVER_URL/$GITHUB_REPOSITORY/releases/download/$GITHUB_REF_NAME"

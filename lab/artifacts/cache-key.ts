@@ -3,21 +3,38 @@ import { readdirSync, readFileSync, statSync } from 'node:fs'
 import { dirname, join, sep } from 'node:path'
 import { fileURLToPath } from 'node:url'
 
+import type { Architecture } from '../../lib/base/model/architectures.ts'
 import { ArtifactError } from './artifact-error.ts'
 import type { Recipe, RecipeName } from './recipe.ts'
+import { TARGET } from './target.ts'
 
 /** The repository's root: the folder that the paths in `sources` start from. */
 export const REPOSITORY = dirname(dirname(dirname(fileURLToPath(import.meta.url))))
 
-/** A package has no sources to hash. It has the keys of its checkout in this file. */
+/** A package has no sources to hash. It has the `sourceKeys` of its checkout in this file. */
 export const PACKED_KEYS = 'lab/artifacts/keys.json'
 
 /**
- * The cache keys of recipes: hex digests of their sources, parameters and inputs' keys. If two keys
- * are equal, a build would do the same work. Tests, their helpers (`testing/`), and documentation
- * beside sources are not part of the key.
+ * The cache keys of recipes for an architecture, in hex. If two keys are equal, a build would do
+ * the same work.
  */
-export function cacheKeys(recipes: readonly Recipe[]): Map<RecipeName, string> {
+export function cacheKeys(
+  recipes: readonly Recipe[],
+  architecture: Architecture = TARGET,
+): Map<RecipeName, string> {
+  const keyOf = (ofSources: string): string =>
+    createHash('sha256')
+      .update(JSON.stringify([ofSources, architecture]))
+      .digest('hex')
+      .slice(0, 16)
+  return new Map(Array.from(sourceKeys(recipes), ([name, key]) => [name, keyOf(key)]))
+}
+
+/**
+ * The digests of recipes' sources, parameters and inputs, which are the same for all architectures.
+ * Tests, their helpers (`testing/`), and documentation beside sources are not part of them.
+ */
+export function sourceKeys(recipes: readonly Recipe[]): Map<RecipeName, string> {
   if (import.meta.filename.endsWith('.js')) {
     return new Map(JSON.parse(readFileSync(join(REPOSITORY, PACKED_KEYS), 'utf8')))
   }

@@ -3,7 +3,7 @@ import { join } from 'node:path'
 
 import { Cache } from './cache.ts'
 import type { ArtifactProgress } from './cache.ts'
-import { cacheKeys } from './cache-key.ts'
+import { cacheKeys, sourceKeys } from './cache-key.ts'
 import { artifactsInUse } from './in-use.ts'
 import { PACKAGED_IMAGES } from './packaged/list.ts'
 import { recipeOf } from './packaged/recipe-of.ts'
@@ -29,9 +29,12 @@ import { nodeImage } from './recipes/node-image.ts'
 import { nodeRootfs } from './recipes/node-rootfs.ts'
 import { postgresqlImage } from './recipes/postgresql-image.ts'
 import { looksWhole } from './seal.ts'
+import { TARGET } from './target.ts'
 import { toolsToFetch } from './tools/build-tools.ts'
 import { go } from './tools/go.ts'
 import { micromamba } from './tools/micromamba.ts'
+import { LabRefusal } from '../std/lab-error.ts'
+import type { Architecture } from '../../lib/base/model/architectures.ts'
 import {
   DEFAULT_VERSION,
   LAB_VERSIONS,
@@ -206,9 +209,15 @@ export function allKeys(): ReadonlyMap<RecipeName, string> {
 }
 
 /** The current cache keys of all artifacts that labs share. Each machine downloads a packaged Kubernetes itself. */
-export function labKeys(): ReadonlyMap<RecipeName, string> {
+export function labKeys(architecture: Architecture = TARGET): ReadonlyMap<RecipeName, string> {
   const shared = new Set([...basicsOf(DEFAULT_VERSION), ...BUILT_ON_DEMAND])
-  return new Map([...cacheKeys(RECIPES)].filter(([name]) => shared.has(name)))
+  const keys = [...cacheKeys(RECIPES, architecture)]
+  return new Map(keys.filter(([name]) => shared.has(name) && !architecture.lacks.includes(name)))
+}
+
+/** The content of the file `PACKED_KEYS`. */
+export function packedKeys(): string {
+  return JSON.stringify([...sourceKeys(RECIPES)])
 }
 
 /**
@@ -236,6 +245,7 @@ export async function pruneArtifacts(
 /**
  * The artifacts that are asked for, and all that are needed to build the missing ones. A missing
  * one comes with the artifacts that it must wait for.
+ * @throws LabRefusal if one can't be built for this architecture
  */
 async function withInputs({
   kubernetes: version = DEFAULT_VERSION,
@@ -250,12 +260,20 @@ async function withInputs({
     wanted.set(name, undefined)
     const recipe = RECIPES.find((one) => one.name === name)
     if (recipe === undefined || (await looksWhole(cache.pathOf(name, keys.get(name)!)))) return
+    if (TARGET.lacks.includes(name)) throw cannotBuild(recipe)
     const inputs = [...recipe.dependsOn, ...toolsToFetch(recipe)]
     wanted.set(name, inputs)
     for (const input of inputs) await add(input)
   }
   for (const name of [...only, ...onDemand]) await add(name)
   return wanted
+}
+
+function cannotBuild({ name, purpose }: Recipe): LabRefusal {
+  const hint = KUBERNETES_RECIPES.includes(name)
+    ? `Add --kubernetes ${DEFAULT_VERSION}, or use an x86-64 machine.`
+    : 'A run takes the real image instead, unless ZONEFALL_LAB_IMAGES or labImages is own. A migration from EC2 needs an x86-64 machine.'
+  return new LabRefusal(`on ${TARGET.title}, the lab can't build this part: ${purpose}`, { hint })
 }
 
 /** Whether a text names a recipe. */

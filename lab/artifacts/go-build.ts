@@ -3,11 +3,12 @@ import { join } from 'node:path'
 
 import { REPOSITORY } from './cache-key.ts'
 import type { BuildContext } from './recipe.ts'
+import { TARGET } from './target.ts'
 
 /** Belongs to the `sources` of each recipe that compiles Go. */
 export const GO_BUILD_SOURCE = 'lab/artifacts/go-build.ts'
 
-const ENV = { CGO_ENABLED: '0', GOFLAGS: '-mod=readonly', GOWORK: 'off', GOARCH: 'amd64' }
+const ENV = { CGO_ENABLED: '0', GOFLAGS: '-mod=readonly', GOWORK: 'off', GOARCH: TARGET.name }
 const COUNT_EVERY_MS = 5_000
 
 /** The compiler writes no data for debuggers, and collects no garbage below a heap of 400 MiB. */

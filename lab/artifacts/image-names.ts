@@ -2,6 +2,8 @@ import { CLOUDNATIVE_PG, GO_MODULES, IMAGE_CONTENTS } from './versions.ts'
 import { PACKAGED_IMAGES } from './packaged/list.ts'
 import type { RecipeName } from './recipe.ts'
 import { IMAGES_ON_DEMAND } from './recipe-names.ts'
+import { TARGET } from './target.ts'
+import { pulledImageName } from '../../lib/base/std/image-name.ts'
 
 /** One image of the lab: the names it answers to, and what it really is. */
 export interface ImageEntry {
@@ -117,4 +119,10 @@ export function demandFor(image: string): string | undefined {
   if (ON_DEMAND.includes(image)) return image
   const found = ALL_IMAGES.find(({ names }) => names.includes(image))
   return ON_DEMAND.find((name) => IMAGES_ON_DEMAND[name] === found?.recipe)
+}
+
+/** Whether the lab builds this image, but only for another architecture. */
+export function hasNoBuildHere(image: string): boolean {
+  const found = ALL_IMAGES.find(({ names }) => names.includes(pulledImageName(image)))
+  return found !== undefined && TARGET.lacks.includes(found.recipe)
 }

@@ -4,7 +4,9 @@ import { rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
 
+import type { Architecture } from '../../lib/base/model/architectures.ts'
 import type { BuildContext } from './recipe.ts'
+import { TARGET } from './target.ts'
 
 const execFileAsync = promisify(execFile)
 
@@ -63,13 +65,16 @@ export async function mmdebstrap(
   suite: string,
   packages: readonly string[],
   options: readonly string[],
+  architecture: Architecture = TARGET,
 ): Promise<void> {
   const mirror = process.env['ZONEFALL_DEBIAN_MIRROR'] || (await ownMirror())
   await context.run([
     'mmdebstrap',
     '--mode=root',
     '--format=directory',
-    '--architectures=amd64',
+    `--architectures=${architecture.name}`,
+    // mmdebstrap would look for the emulator with a package that a cross-build can do without.
+    '--skip=check/qemu',
     '--aptopt=Acquire::Check-Valid-Until "false"',
     '--aptopt=Acquire::Languages "none"',
     `--keyring=${KEYS}`,

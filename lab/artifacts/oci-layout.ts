@@ -5,6 +5,7 @@ import { join } from 'node:path'
 import { z } from 'zod'
 
 import type { BuildContext } from './recipe.ts'
+import { TARGET } from './target.ts'
 import { sha256 } from './seal.ts'
 
 const MANIFEST = 'application/vnd.oci.image.manifest.v1+json'
@@ -109,7 +110,7 @@ export class OciLayout {
     const { Env = [] } = config
     const hasPath = Env.some((variable) => variable.startsWith('PATH='))
     const configBlob = await this.#addJson(CONFIG, {
-      architecture: 'amd64',
+      architecture: TARGET.name,
       os: 'linux',
       created: '1970-01-01T00:00:00Z',
       config: { ...config, Env: hasPath ? Env : [`PATH=${DEFAULT_PATH}`, ...Env] },

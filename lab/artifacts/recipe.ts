@@ -34,8 +34,9 @@ export const FETCHED_TOOLS: readonly RecipeName[] = ['micromamba', 'go', 'java']
 export const ONLY_INPUTS: readonly RecipeName[] = ['debian-packages', ...FETCHED_TOOLS]
 
 /**
- * The way to build one artifact. Its cache key is the digest of `sources`, `parameters` and the
- * keys of `dependsOn`. Everything else that can change the result must be in one of these.
+ * The way to build one artifact. Its cache key is the digest of `sources`, `parameters`, the keys
+ * of `dependsOn` and the architecture. Everything else that can change the result must be in one of
+ * these.
  */
 export interface Recipe {
   readonly name: RecipeName
@@ -44,7 +45,7 @@ export interface Recipe {
   readonly dependsOn: readonly RecipeName[]
   /** Files and folders, relative to the repository, whose content shapes the result. */
   readonly sources: readonly string[]
-  /** Versions and settings, as plain data. */
+  /** Versions and settings, as plain data. They must be the same for all architectures. */
   readonly parameters: unknown
   /** Commands that it runs, each with its origin. The lab provides `go` and `micromamba`. */
   readonly tools: Readonly<Record<string, string>>

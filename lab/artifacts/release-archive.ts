@@ -19,8 +19,10 @@ export type ReleaseArchive = z.infer<typeof releaseArchive>
 const manifest = z.object({
   labArchive: z
     .union([
-      releaseArchive,
-      z.object({ url: z.literal(''), sha256: z.literal('') }).transform(() => undefined),
+      // The keys tell the architectures apart.
+      releaseArchive.required().array(),
+      releaseArchive.transform((archive) => [archive]),
+      z.object({ url: z.literal(''), sha256: z.literal('') }).transform(() => []),
     ])
     .optional(),
 })
@@ -28,7 +30,7 @@ const manifest = z.object({
 /**
  * The archive that `labArchive` in zonefall's package.json names, if any. A clone may have changed
  * a recipe since that release. The archive is then of no use, and not worth its download.
- * @param key that of the present sources
+ * @param key that of the present sources and this architecture
  * @throws LabRefusal if the field is neither empty nor valid
  */
 export function readReleaseArchive(
@@ -36,9 +38,8 @@ export function readReleaseArchive(
   file: string = join(REPOSITORY, 'package.json'),
 ): ReleaseArchive | undefined {
   const parsed = manifest.safeParse(JSON.parse(readFileSync(file, 'utf8')))
-  const archive = parsed.data?.labArchive
-  if (parsed.success) return (archive?.key ?? key) === key ? archive : undefined
+  if (parsed.success) return parsed.data.labArchive?.find((one) => (one.key ?? key) === key)
   throw new LabRefusal(`labArchive in ${file} is not valid`, {
-    hint: 'Give it a "url" with http or https and a "sha256" of 64 hex digits, or leave both empty.',
+    hint: 'Give it a "url" with http or https and a "sha256" of 64 hex digits, or leave both empty. In a list, each entry also needs a "key".',
   })
 }

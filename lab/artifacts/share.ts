@@ -9,6 +9,7 @@ import type { Readable } from 'node:stream'
 import { pipeline } from 'node:stream/promises'
 import { constants, createZstdCompress, createZstdDecompress } from 'node:zlib'
 
+import { type Architecture, ARCHITECTURES } from '../../lib/base/model/architectures.ts'
 import { codeOf, messageOf } from '../std/error-facts.ts'
 import { LabRefusal } from '../std/lab-error.ts'
 import { LOCK_TIMEOUT_MS } from './cache.ts'
@@ -17,6 +18,7 @@ import { download, downloadChecked, type DownloadProgress } from './download.ts'
 import { lock } from '../std/lock.ts'
 import type { RecipeName } from './recipe.ts'
 import { differences, looksWhole, sealPaths } from './seal.ts'
+import { TARGET } from './target.ts'
 
 export type Keys = ReadonlyMap<RecipeName, string>
 
@@ -99,7 +101,7 @@ export interface ImportOptions {
  * owners.
  * @param source path, or URL with http or https
  * @returns the names of those that are new
- * @throws LabRefusal if the file is no archive, is damaged, or has another version
+ * @throws LabRefusal if the file is no archive, is damaged, or is for another version or architecture
  */
 export async function importArtifacts(
   cache: Cache,
@@ -170,6 +172,12 @@ async function unpack(archive: Readable, source: string, keys: Keys, dir: string
   // tar may end before the pipe is empty. If tar fails, only its own message gives the reason.
   const isPipeAlone = problem === undefined || PIPE_BROKEN.has(codeOf(problem))
   if (isPipeAlone && code === 0) return
+  const foreign = ARCHITECTURES.find((one) => one !== TARGET && said.includes(labelStart(one)))
+  if (foreign !== undefined) {
+    throw new LabRefusal(`${source} is for ${foreign.title}, and this machine is ${TARGET.title}`, {
+      hint: `Export one on an ${TARGET.title} machine.`,
+    })
+  }
   if (/^tar: Volume .* does not match/m.test(said)) {
     throw new LabRefusal(`${source} has the artifacts of another version of zonefall`, {
       hint: 'Export them again with this version.',
@@ -186,7 +194,8 @@ async function unpack(archive: Readable, source: string, keys: Keys, dir: string
 }
 
 /** The archive's label. `tar` compares it before it unpacks anything. */
-const labelOf = (keys: Keys): string => `--label=zonefall ${versionOf(keys)}`
+const labelOf = (keys: Keys): string => `--label=${labelStart(TARGET)}${versionOf(keys)}`
+const labelStart = ({ name }: Architecture): string => `zonefall ${name} `
 
 function startTar(args: readonly string[]) {
   const tar = spawn('tar', [...EXACTLY, ...args], { env: { ...process.env, LC_ALL: 'C' } })

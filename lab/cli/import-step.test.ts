@@ -89,6 +89,9 @@ it('reads the archive from package.json, and refuses half an entry', async () =>
   expect(await read({ url, sha256: sha256.toUpperCase() })).toEqual({ url, sha256 })
   expect(await read({ url, sha256, key: KEY })).toEqual({ url, sha256, key: KEY })
   expect(await read({ url, sha256, key: 'fedcba9876543210' })).toBeUndefined()
+  const ofOther = { url: `${url}-arm64`, sha256, key: 'fedcba9876543210' }
+  expect(await read([ofOther, { url, sha256, key: KEY }])).toEqual({ url, sha256, key: KEY })
+  expect(await read([ofOther])).toBeUndefined()
   expect(await read({ url: '', sha256: '' })).toBeUndefined()
   expect(await read(undefined)).toBeUndefined()
   for (const wrong of [{ url, sha256: '' }, { url: '', sha256 }, { url: 'lab.tar', sha256 }, url]) {

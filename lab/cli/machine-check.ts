@@ -16,6 +16,7 @@ import { checkInotify } from './inotify.ts'
 import { checkModules, unloadedModules } from './kernel-modules.ts'
 import { ownArchive, plannedChanges, releaseToTake } from './prepare-host.ts'
 import { tryNamespaces, tryNetwork, tryOverlay } from './try-kernel.ts'
+import { ARCHITECTURE_TITLES, architectureOf } from '../../lib/base/model/architectures.ts'
 import type { LabVersion } from '../../lib/base/model/kubernetes-version.ts'
 
 export const DEFAULT_ZONES = 3
@@ -106,8 +107,8 @@ export async function checkSystem(): Promise<string> {
   if (process.platform !== 'linux') {
     throw new LabRefusal(`the lab needs Linux, this is ${process.platform}`, { hint })
   }
-  if (process.arch !== 'x64') {
-    throw new LabRefusal(`the lab needs x86-64, this is ${process.arch}`, { hint })
+  if (architectureOf(process.arch) === undefined) {
+    throw new LabRefusal(`the lab needs ${ARCHITECTURE_TITLES}, this is ${process.arch}`, { hint })
   }
   const release = (await readFile('/proc/sys/kernel/osrelease', 'utf8')).trim()
   const [major = 0, minor = 0] = release.split('.').map(Number)

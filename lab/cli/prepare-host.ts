@@ -1,6 +1,6 @@
 import {
   DEFAULT_VERSION,
-  DOWNLOADED_VERSION,
+  soonestOn,
   type LabVersion,
 } from '../../lib/base/model/kubernetes-version.ts'
 import { BuildProgress } from '../artifacts/build-progress.ts'
@@ -24,6 +24,7 @@ import {
 import { FETCHED_TOOLS, type Recipe } from '../artifacts/recipe.ts'
 import { readReleaseArchive, type ReleaseArchive } from '../artifacts/release-archive.ts'
 import { versionOf } from '../artifacts/share.ts'
+import { TARGET } from '../artifacts/target.ts'
 import type { BootEvent } from '../daemon/config.ts'
 import { importOwnArchive, tryReleaseArchive } from './import-step.ts'
 import { longStep } from './progress.ts'
@@ -90,12 +91,11 @@ export async function releaseToTake(
 
 /** A machine that has only the compiled Kubernetes, or gets it from an archive, may have no way to download another. */
 export async function soonestVersion(cache: Cache = new Cache()): Promise<LabVersion> {
+  const soonest = soonestOn(TARGET)
   const has = async (version: LabVersion): Promise<boolean> =>
     (await missingRecipes({ only: [`kubernetes-${version}`], cache })).length === 0
-  if (await has(DOWNLOADED_VERSION)) return DOWNLOADED_VERSION
-  return ownArchive() !== undefined || (await has(DEFAULT_VERSION))
-    ? DEFAULT_VERSION
-    : DOWNLOADED_VERSION
+  if (await has(soonest)) return soonest
+  return ownArchive() !== undefined || (await has(DEFAULT_VERSION)) ? DEFAULT_VERSION : soonest
 }
 
 /** The path or URL of the archive that the user has named. `none` asks for a build. */

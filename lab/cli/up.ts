@@ -5,7 +5,7 @@ import { type LabShape, nodeCountOf, plainShape } from '../../lib/base/model/lab
 import { pulledImageName } from '../../lib/base/std/image-name.ts'
 import { LOCK_TIMEOUT_MS } from '../artifacts/cache.ts'
 import { pruneArtifacts } from '../artifacts/ensure-artifacts.ts'
-import { ALL_IMAGES, demandFor } from '../artifacts/image-names.ts'
+import { ALL_IMAGES, demandFor, hasNoBuildHere } from '../artifacts/image-names.ts'
 import type { RecipeName } from '../artifacts/recipe.ts'
 import { IMAGES_ON_DEMAND } from '../artifacts/recipe-names.ts'
 import { releaseOf } from '../artifacts/kubernetes-packages.ts'
@@ -127,7 +127,8 @@ export async function up(
       onEvent({ step: 'lab.turn', state: 'begin', text })
     },
   })
-  const real = await pullRealImages(options.pull, onEvent)
+  const unbuilt = options.images.filter(hasNoBuildHere)
+  const real = await pullRealImages([...options.pull, ...unbuilt], onEvent)
   const images = [
     ...new Set([...options.images, ...options.pull.filter((name) => !name.endsWith(':*'))]),
   ]

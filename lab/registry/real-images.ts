@@ -6,7 +6,13 @@ import { mkdir, symlink } from 'node:fs/promises'
 import { join } from 'node:path'
 import { parseImage, pulledImageName } from '../../lib/base/std/image-name.ts'
 import { Cache } from '../artifacts/cache.ts'
-import { ABANDONED_NAMES, ALL_IMAGES, type ImageEntry } from '../artifacts/image-names.ts'
+import {
+  ABANDONED_NAMES,
+  ALL_IMAGES,
+  hasNoBuildHere,
+  type ImageEntry,
+} from '../artifacts/image-names.ts'
+import { TARGET } from '../artifacts/target.ts'
 import type { BootEvent } from '../daemon/config.ts'
 import { messageOf } from '../std/error-facts.ts'
 import { LabRefusal } from '../std/lab-error.ts'
@@ -15,6 +21,7 @@ import { imageChoice } from './image-choice.ts'
 import { kernelConflict } from './kernel-conflict.ts'
 import { copyFromRegistry } from './load-image.ts'
 import { isLoaded, layoutFor } from './loaded-images.ts'
+import { refuseOtherArchitecture } from './other-architecture.ts'
 import { installPuller } from './pull-missing.ts'
 
 /** A firewall may drop all packets. With a build to fall back on, a long wait is of no use. */
@@ -27,7 +34,7 @@ export const pulledImages = (): string => join(new Cache().root, 'pulled')
  *
  * @param names the tag `*` stands for each tag that the lab builds, unless it is abandoned
  * @returns the names that the lab should serve from `pulledImages`
- * @throws LabRefusal if one can't be used, and the choice is `real`
+ * @throws LabRefusal if one can't be used, and the choice is `real` or the lab has no build of it
  */
 export async function pullRealImages(
   names: readonly string[],
@@ -60,7 +67,8 @@ async function pullAllOrNone(
   const step = `image.${names[0]}`
   const end = (state: 'end' | 'fail', text: string): void =>
     onEvent({ step, state, text, elapsedMs: Math.round(performance.now() - begin) })
-  const mayFallBack = imageChoice() === 'auto'
+  const hasBuild = !names.some(hasNoBuildHere)
+  const mayFallBack = imageChoice() === 'auto' && hasBuild
   onEvent({ step, state: 'begin', text: `pulling ${list}` })
   try {
     for (const name of names) {
@@ -68,6 +76,7 @@ async function pullAllOrNone(
         await install()
         await copyFromRegistry(name, folder, [], mayFallBack ? FALLBACK_AFTER_SECONDS : undefined)
       }
+      await refuseOtherArchitecture(name, layoutFor(name, folder))
       await refuseConfined(name, layoutFor(name, folder))
       const conflict = await kernelConflict(name, layoutFor(name, folder))
       if (conflict === undefined) continue
@@ -81,7 +90,9 @@ async function pullAllOrNone(
     end(mayFallBack ? 'end' : 'fail', `tried to pull ${list}`)
     if (!mayFallBack) {
       throw new LabRefusal(`the lab can't use the real ${list}: ${messageOf(cause)}`, {
-        hint: "Load it with `npx zonefall lab load FILE.tar`, or allow the lab's own build with ZONEFALL_LAB_IMAGES=auto.",
+        hint: hasBuild
+          ? "Load it with `npx zonefall lab load FILE.tar`, or allow the lab's own build with ZONEFALL_LAB_IMAGES=auto."
+          : `The lab has no build of it for ${TARGET.title}. Load one with \`npx zonefall lab load FILE.tar\`, or use an x86-64 machine.`,
         cause,
       })
     }

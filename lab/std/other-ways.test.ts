@@ -3,8 +3,8 @@ import { otherWays } from './other-ways.ts'
 
 test.for([
   ['darwin', 'x64', /^In a clone of zonefall, `npm run container`/],
-  ['darwin', 'arm64', /^A container on this machine doesn't help/],
-  ['linux', 'arm64', /^A container on this machine doesn't help/],
+  ['darwin', 'arm64', /^In a clone of zonefall, `npm run container`/],
+  ['linux', 'riscv64', /^A container on this machine doesn't help/],
   ['win32', 'x64', /^Use Debian or Ubuntu in WSL2/],
   ['linux', 'x64', /^Boot a newer kernel/],
 ] as const)('%s on %s is told its own way to a lab', ([platform, arch, way]) => {

@@ -1,4 +1,5 @@
 /** The advice with which the lab refuses a host. */
+import { ARCHITECTURE_TITLES, architectureOf } from '../../lib/base/model/architectures.ts'
 
 export const IN_CONTAINER =
   'In a clone of zonefall, `npm run container` runs the lab in a privileged container of Docker or Podman.'
@@ -12,8 +13,8 @@ const WITHOUT_LAB =
 /** What works on a machine whose processor, system or kernel the lab can't use. */
 export function otherWays({ platform, arch }: Pick<NodeJS.Process, 'platform' | 'arch'>): string {
   const toLab =
-    arch !== 'x64'
-      ? "A container on this machine doesn't help. Use Linux on x86-64, such as a GitHub Codespace of zonefall's repository."
+    architectureOf(arch) === undefined
+      ? `A container on this machine doesn't help. Use Linux on ${ARCHITECTURE_TITLES}, such as a GitHub Codespace of zonefall's repository.`
       : platform === 'win32'
         ? 'Use Debian or Ubuntu in WSL2.'
         : platform === 'linux'

@@ -1,26 +1,32 @@
+import { ARCHITECTURES } from '../base/model/architectures.ts'
+
+const CLOCK_CALLS = ARCHITECTURES.map((one) => `${one.machine} => ${one.clockGettime}`).join(', ')
+
 /**
  * A program that takes the packets of a netfilter queue, and lets each go on after a delay. Its
  * arguments are the queue's number and the delay in milliseconds. It prints a line once it has the
  * queue, and ends with its input.
  *
  * Not every kernel has netem, and Node.js can't open a netlink socket. The lab's nodes have Perl,
- * without Time::HiRes. The numbers are those of Linux on x86-64: see `nfnetlink_queue.h`.
+ * without Time::HiRes. The numbers are those of Linux: see `nfnetlink_queue.h`.
  */
 export const PACKET_HOLDER = String.raw`
 use strict;
+use POSIX ();
 use constant {
   AF_NETLINK => 16, SOCK_RAW => 3, NETFILTER => 12, SOL_SOCKET => 1, RCVBUFFORCE => 33,
-  DONTWAIT => 64, REQUEST => 1, ACK => 4, CLOCK_GETTIME => 228, MONOTONIC => 1,
+  DONTWAIT => 64, REQUEST => 1, ACK => 4, MONOTONIC => 1,
   PACKET => 0x300, CONFIG => 0x302, VERDICT_BATCH => 0x303, VERDICT => 2, ACCEPT => 1,
   COMMAND => 1, PARAMS => 2, MAXLEN => 3, MASK => 4, FLAGS => 5, BIND => 1, COPY_META => 1, GSO => 4,
 };
 my ($queue, $ms) = @ARGV;
+my $clock_gettime = { ${CLOCK_CALLS} }->{(POSIX::uname())[4]} or die "unknown processor\n";
 socket(my $link, AF_NETLINK, SOCK_RAW, NETFILTER) or die "socket: $!\n";
 setsockopt($link, SOL_SOCKET, RCVBUFFORCE, 1 << 25);
 
 sub now {
   my $time = pack 'q2', 0, 0;
-  syscall(CLOCK_GETTIME, MONOTONIC, $time);
+  syscall($clock_gettime, MONOTONIC, $time);
   my ($seconds, $nanos) = unpack 'q2', $time;
   $seconds + $nanos / 1e9;
 }

@@ -113,7 +113,7 @@ const EXAMPLES: readonly Case[] = [
     minutes: 6,
     lines: [
       'cp "$SUITE"/with-load/* .',
-      run(`patroni-sync/each-zone ${ONE_TRIAL} --hold 70s`),
+      run(`patroni-sync/each-zone ${ONE_TRIAL} --hold 70s --rate 150 --size 128Mi`),
       'grep -q orders.load.ts reports/latest/report.json',
     ],
     shows: ['driver:postgresql', ...examples('scenarios/patroni-sync', 'each-zone')],

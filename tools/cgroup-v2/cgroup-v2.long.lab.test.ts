@@ -1,14 +1,51 @@
-import { describe, expect, test } from 'vitest'
-import { guestOfFile, HOUR_MS } from './guest-of-file.ts'
+import { beforeAll, describe, expect, test } from 'vitest'
+import { guestsOfFile, HOUR_MS } from './guest-of-file.ts'
+import type { Guest } from './guest.ts'
 
-const guest = guestOfFile()
+const boot = guestsOfFile()
 
 const inEachZone = (pattern: RegExp): unknown[] =>
   Array.from({ length: 3 }, (): unknown => expect.stringMatching(pattern))
 
-describe('on a new Debian with only cgroup v2', { timeout: HOUR_MS }, () => {
+const ending = (exitCode: number, text: string): object => ({
+  exitCode,
+  output: expect.stringContaining(text),
+})
+
+describe('a user on arm64 with only cgroup v2', { timeout: 2 * HOUR_MS, concurrent: true }, () => {
+  test('passes the three scenarios that init writes, and an outage', async () => {
+    await using guest = await boot()
+    expect(await guest.call('runFirstScenarios')).toEqual(
+      ending(0, '3 passed, 0 failed, 0 unknown'),
+    )
+    expect(await guest.call('runOutage')).toEqual(ending(0, '1 passed, 0 failed, 0 unknown'))
+  })
+
+  test('runs the lab under Docker, which has not loaded br_netfilter', async () => {
+    await using guest = await boot()
+    expect(await guest.call('runInContainer')).toEqual({
+      ...ending(0, '1 passed, 0 failed, 0 unknown'),
+      hadModule: false,
+      cgroups: '2',
+    })
+  })
+
+  test('is told to give Docker more than 2 GiB', async () => {
+    await using guest = await boot(2)
+    expect(await guest.call('runDefaultInContainer')).toEqual(ending(3, 'needs 4 GiB'))
+  })
+})
+
+describe('on a new Debian for arm64 with only cgroup v2', { timeout: HOUR_MS }, () => {
+  let guest: Guest
+  beforeAll(async () => {
+    guest = await boot()
+    return () => guest[Symbol.asyncDispose]()
+  })
+
   test('the lab brings up three zones', async () => {
     expect(await guest.call('labUp')).toEqual({
+      machine: 'aarch64',
       cgroups: expect.stringMatching(/^cgroup2 \S*nsdelegate\S*$/),
       zones: ['us-east-1a', 'us-east-1b', 'us-east-1c'],
       machines: 3,
@@ -26,6 +63,20 @@ describe('on a new Debian with only cgroup v2', { timeout: HOUR_MS }, () => {
     expect(await guest.call('stallVolume')).toEqual({
       doneInStall: 'elsewhere',
       doneAfter: 'elsewhere read write',
+    })
+  })
+
+  test("a zone's delayed packets arrive", async () => {
+    expect(await guest.call('delayZone')).toEqual({
+      roundTripsMs: expect.toSatisfy(
+        (all: number[]) => all.length > 0 && all.every((ms) => ms >= 200),
+      ),
+    })
+  })
+
+  test('Cassandra answers at QUORUM', async () => {
+    expect(await guest.call('queryCassandra')).toEqual({
+      answer: expect.stringMatching(/level set to QUORUM[^]*teapot/),
     })
   })
 

@@ -3,19 +3,31 @@ import { existsSync } from 'node:fs'
 import { mkdir, rename, rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import type { Cache } from '../../lab/artifacts/cache.ts'
-import { BOOT_PACKAGES, ensureHostPackages } from '../../lab/artifacts/host-packages.ts'
+import { ensureHostPackages, HOST_PACKAGES } from '../../lab/artifacts/host-packages.ts'
 import { mmdebstrap } from '../../lab/artifacts/mmdebstrap.ts'
 import type { BuildContext } from '../../lab/artifacts/recipe.ts'
 import { runCommand } from '../../lab/artifacts/run-command.ts'
+import { TARGET } from '../../lab/artifacts/target.ts'
 
 const SUITE = 'trixie'
-const TO_BOOT = ['linux-image-cloud-amd64', 'systemd-sysv', 'udev', 'libatomic1']
+const TO_BOOT = [`linux-image-cloud-${TARGET.name}`, 'systemd-sysv', 'udev', 'libatomic1']
 /** These change a machine's firewall, cgroups, name resolution, disks and what programs may do. */
-const OF_DEVELOPERS = ['apparmor', 'dbus', 'docker.io', 'sudo', 'systemd-resolved', 'udisks2']
-const PACKAGES = [...TO_BOOT, ...OF_DEVELOPERS, ...Object.keys(BOOT_PACKAGES)]
+const OF_DEVELOPERS = [
+  'apparmor',
+  'dbus',
+  'docker.io',
+  'docker-cli',
+  'sudo',
+  'systemd-resolved',
+  'udisks2',
+]
+/** The container's image installs these too, and the guest has no network. */
+const OF_CONTAINER = ['git', 'kmod', 'openssl', 'skopeo', 'tini']
+const PACKAGES = [...TO_BOOT, ...OF_DEVELOPERS, ...OF_CONTAINER, ...Object.keys(HOST_PACKAGES)]
 
 const OPTIONS = [
   '--variant=minbase',
+  '--dpkgopt=force-unsafe-io',
   ...['echo guest > "$1/etc/hostname"', 'echo 127.0.0.1 localhost guest > "$1/etc/hosts"'].map(
     (command) => `--customize-hook=${command}`,
   ),

@@ -14,6 +14,6 @@ for await (const name of port.readLines()) {
     (seen) => ({ seen }),
     (error: unknown) => ({ error: inspect(error) }),
   )
-  console.log(answer)
+  console.log(inspect(answer, { maxStringLength: 2000 }))
   await port.writeFile(`${JSON.stringify(answer)}\n`)
 }

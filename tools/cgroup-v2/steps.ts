@@ -1,5 +1,6 @@
 /** What the tests do in the guest. Each step returns what it saw. */
 import { readFile } from 'node:fs/promises'
+import pRetry from 'p-retry'
 import { cgroups } from '../../lab/machine/cgroups.ts'
 import { labPaths } from '../../lab/std/paths.ts'
 import { run } from '../../lab/std/run.ts'
@@ -13,16 +14,23 @@ import { frozenZone } from '../../lib/faults/frozen-nodes.ts'
 import { FAULTS } from '../../lib/faults/index.ts'
 import { execInPod } from '../../lib/cluster/kube/streams/exec.ts'
 import type { Zone } from '../../lib/base/model/target.ts'
+import type { Seen } from './user-steps.ts'
 
-type Seen = Promise<Record<string, unknown>>
+export * from './user-steps.ts'
 
 const LAB = labPaths('in-guest')
+const AT_QUORUM = `CONSISTENCY QUORUM;
+  CREATE KEYSPACE shop WITH replication = {'class': 'SimpleStrategy', 'replication_factor': 1};
+  CREATE TABLE shop.orders (id int PRIMARY KEY, item text);
+  INSERT INTO shop.orders (id, item) VALUES (1, 'teapot');
+  SELECT item FROM shop.orders`
 let bench: FaultBench
 let context: FaultContext
 
 export async function labUp(): Seen {
   bench = await FaultBench.start(LAB.name)
   return {
+    machine: await run`uname -m`,
     cgroups: await run`findmnt --noheadings --raw --types cgroup,cgroup2 --output FSTYPE,OPTIONS`,
     zones: (await bench.zones()).map(({ name }) => name),
     machines: (await cgroups.named(LAB.cgroupPrefix)).length,
@@ -56,6 +64,34 @@ export async function stallVolume(): Seen {
   const doneInStall = await inPod(pod, requests)
   await stall.heal()
   return { doneInStall, doneAfter: await inPod(pod, 'echo $(ls /tmp/done)') }
+}
+
+/** The fault measures its effect, and fails if no packet comes through. */
+export async function delayZone(): Seen {
+  const zones = await bench.zones()
+  const params = { zone: (await place(0)).zone, zones, latencyMs: 200 }
+  const delay = await cause(FAULTS['zone-delay'], context, params)
+  await delay.heal()
+  return { ...delay.observation.data }
+}
+
+export async function queryCassandra(): Seen {
+  const where = { namespace: NAMESPACE, pod: 'cassandra', container: 'cassandra' }
+  const env = [{ name: 'MAX_HEAP_SIZE', value: '512M' }]
+  const containers = [{ name: where.container, image: 'cassandra:5.0', env }]
+  const { core } = bench.cluster
+  const body = { metadata: { name: where.pod }, spec: { containers } }
+  await core.createNamespacedPod({ namespace: NAMESPACE, body })
+  const inCassandra = async (...command: string[]): Promise<string> =>
+    (await execInPod(bench.cluster, { ...where, command })).stdout
+  await pRetry(() => inCassandra('bash', '-c', ': < /dev/tcp/127.0.0.1/9042'), {
+    retries: 60,
+    factor: 1,
+    minTimeout: 3000,
+  })
+  const answer = await inCassandra('cqlsh', '-e', AT_QUORUM)
+  await core.deleteNamespacedPod({ namespace: NAMESPACE, name: where.pod, gracePeriodSeconds: 1 })
+  return { answer }
 }
 
 export async function cutPower(): Seen {

@@ -59,7 +59,7 @@ type Ban = ({ readonly regex: string } | { readonly group: string[] }) & {
 
 /** The only files of `lib/` that the lab may import. */
 const SHARED =
-  'lib/base/{std/image-name,model/kubernetes-version,model/lab-folder,model/lab-shape}.ts'
+  'lib/base/{std/image-name,model/architectures,model/kubernetes-version,model/lab-folder,model/lab-shape}.ts'
 
 const NOT_SHIPPED = outside(['test', 'tools'], 'Shipped code imports no test and no tool.')
 const TEST_HELPERS: Ban = { regex: '/testing/', message: 'Only tests import their helpers.' }

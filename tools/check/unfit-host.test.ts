@@ -14,7 +14,7 @@ afterEach(() => void vi.unstubAllEnvs())
 
 test.for([
   ['darwin', 'arm64', 0, /needs Linux/, 'lab/cli/inotify.test.ts'],
-  ['linux', 'arm64', 1000, /needs x86-64/, 'lib/cli/doctor/doctor.test.ts'],
+  ['linux', 'arm64', 1000, /need x86-64/, 'lib/cli/doctor/doctor.test.ts'],
   ['linux', 'x64', 0, /can't make its namespaces/, 'lab/artifacts/cache.test.ts'],
 ] as const)('on %s with %s, user %d is told what is left out', ([os, arch, uid, why, file]) => {
   pretend(os, arch, uid)

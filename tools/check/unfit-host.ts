@@ -1,5 +1,6 @@
 import { existsSync } from 'node:fs'
 import { tryNamespaces } from '../../lab/cli/try-kernel.ts'
+import { AMD64 } from '../../lib/base/model/architectures.ts'
 import { messageOf } from '../../lib/base/std/message-of.ts'
 
 /** Files of unit tests that can't run on this host. */
@@ -11,7 +12,7 @@ export interface LeftOut {
 
 /** These build small artifacts or images. As root, each command of a build gets its own namespaces. */
 const WITH_BUILDS = [
-  'lab/artifacts/{cache,oci-layout,share}.test.ts',
+  'lab/artifacts/{cache,oci-layout,other-architecture,share}.test.ts',
   'lab/cli/import-step.test.ts',
   'lab/registry/{loaded-images,real-images,registry}.test.ts',
   'tools/long-checks/real-image-parts.test.ts',
@@ -35,14 +36,14 @@ const WITH_LAB_HOST = ['lib/cli/doctor/doctor.test.ts']
 /** Why no test can use a lab here. A full disk is no such reason: those tests must then fail. */
 export function whyNoLab(): string | undefined {
   if (process.platform !== 'linux') return `the lab needs Linux, and this is ${process.platform}`
-  if (process.arch !== 'x64') return `the lab needs x86-64, and this is ${process.arch}`
+  if (process.arch !== AMD64.node) return `the lab's tests need x86-64, and this is ${process.arch}`
   return process.getuid?.() === 0 ? whyNoNamespaces() : 'the lab needs root'
 }
 
 /** The unit tests that `vitest.config.ts` leaves out here, and that `npm run check` names. */
 export function leftOutHere(): LeftOut[] {
   const isLinux = process.platform === 'linux'
-  const canBuildLab = isLinux && process.arch === 'x64' && existsSync('/usr/bin/apt-get')
+  const canBuildLab = isLinux && process.arch === AMD64.node && existsSync('/usr/bin/apt-get')
   const needs: readonly (readonly [readonly string[], string | false | undefined])[] = [
     [
       WITH_LINUX,

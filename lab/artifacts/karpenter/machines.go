@@ -2,6 +2,7 @@ package main
 
 import (
 	"math"
+	"runtime"
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
@@ -29,7 +30,7 @@ var usdPerHour = map[string]float64{
 func labelsOf(typeName string) map[string]string {
 	return map[string]string{
 		corev1.LabelInstanceTypeStable: typeName,
-		corev1.LabelArchStable:         "amd64",
+		corev1.LabelArchStable:         runtime.GOARCH,
 		corev1.LabelOSStable:           "linux",
 		v1.CapacityTypeLabelKey:        v1.CapacityTypeOnDemand,
 		categoryLabel:                  typeName[:1],

@@ -1,4 +1,4 @@
-import { rename } from 'node:fs/promises'
+import { rename, rm } from 'node:fs/promises'
 import { join } from 'node:path'
 
 import { GO_BUILD_SOURCE, GoModule } from '../go-build.ts'
@@ -12,12 +12,16 @@ const ATTACHER = 'github.com/kubernetes-csi/external-attacher/v4'
 const PROVISIONER = 'github.com/kubernetes-csi/external-provisioner/v6'
 const DRIVER = 'github.com/kubernetes-sigs/aws-ebs-csi-driver'
 
-export const MODULE = 'lab/artifacts/go'
+const MODULE = 'lab/artifacts/go'
 
 /** Large clients of AWS's SDK, of which little is called. */
 const AWS_CLIENTS = ['ec2', 'sagemaker', 'autoscaling', 'kms', 'elasticloadbalancingv2']
 /** The modules that import them. */
 const AWS_CALLERS = [DRIVER, 'k8s.io/cloud-provider-aws']
+
+const API_SERVER = 'k8s.io/apiserver'
+/** Only tests use this file, but it makes Go compile a fake client for every API group. */
+const TEST_HELPER = 'pkg/admission/plugin/policy/generic/policy_test_context.go'
 
 const PACKAGES = [
   './cloud-controller-manager',
@@ -73,7 +77,7 @@ export const binaries: Recipe = {
   parameters: GO_MODULES,
   tools: { go: 'Go 1.26.5 or newer' },
   async build(context: BuildContext): Promise<void> {
-    const module = await GoModule.copyOf(context, MODULE)
+    const module = await copyOfModule(context)
     context.step("fetching AWS's SDK")
     await trimAwsClients(module)
     const packages = [...PACKAGES, ...Object.keys(SIDECARS)]
@@ -81,6 +85,17 @@ export const binaries: Recipe = {
     // Go names an executable after its folder, which is `cmd`.
     await rename(join(context.outDir, 'cmd'), join(context.outDir, 'aws-ebs-csi-driver'))
   },
+}
+
+/** The wrapper module, without `TEST_HELPER`. All copies are alike, so they share compiled packages. */
+export async function copyOfModule(context: BuildContext): Promise<GoModule> {
+  const module = await GoModule.copyOf(context, MODULE)
+  const copy = join(module.dir, 'apiserver')
+  // Go's own copy is read-only.
+  await context.run(['cp', '-R', '--no-preserve=mode', await module.folderOf(API_SERVER), copy])
+  await rm(join(copy, TEST_HELPER))
+  await module.go('mod', 'edit', `-replace=${API_SERVER}=./apiserver`)
+  return module
 }
 
 /** Replaces each client with a copy that has only the operations that are called. */

@@ -5,6 +5,7 @@ import { REPOSITORY } from '../cache-key.ts'
 import { IMAGES } from '../image-names.ts'
 import { OciLayout } from '../oci-layout.ts'
 import type { BuildContext, Recipe } from '../recipe.ts'
+import { TARGET } from '../target.ts'
 import { IMAGE_CONTENTS } from '../versions.ts'
 import { officialConfig, officialEnv, officialLayer } from './cassandra-official.ts'
 import {
@@ -20,7 +21,7 @@ import { placeJava } from './java.ts'
 import { fetchJars } from './maven.ts'
 import { runInside } from './run-inside.ts'
 
-const JRE = 'usr/lib/jvm/java-17-openjdk-amd64'
+const JRE = `usr/lib/jvm/java-17-openjdk-${TARGET.name}`
 const TRAINING_TIMEOUT_MS = 15 * 60_000
 
 /** What of the packages' files a Cassandra without a screen or a compiler has no use for. */
@@ -39,10 +40,11 @@ const NOT_IN_JAVA = [
 const FOREIGN = [
   'linux-aarch_64',
   'linux-riscv64',
+  'linux-x86_64',
   'osx-aarch_64',
   'osx-x86_64',
   'windows-x86_64',
-] as const
+].filter((classifier) => classifier !== TARGET.netty)
 
 /**
  * Cassandra 5.0 on a Java 17, with the contract of Docker's official image, in six layers: Debian,

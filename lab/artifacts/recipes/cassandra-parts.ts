@@ -3,6 +3,7 @@ import { dirname, join } from 'node:path'
 
 import { REPOSITORY } from '../cache-key.ts'
 import type { BuildContext } from '../recipe.ts'
+import { LIBRARIES } from '../target.ts'
 import { unpack } from './debian-packages.ts'
 
 /** Files that shape every Cassandra image, for `sources`. */
@@ -35,14 +36,13 @@ export function classPath(jars: readonly string[]): string {
 export async function copySetpriv(context: BuildContext, target: string): Promise<void> {
   const utilities = join(context.scratchDir, 'utilities')
   await unpack(context, 'setpriv', utilities, { only: ['util-linux', 'libcap-ng0'] })
-  const libraries = 'usr/lib/x86_64-linux-gnu'
-  for (const folder of ['usr/bin', libraries])
+  for (const folder of ['usr/bin', LIBRARIES])
     await mkdir(join(target, folder), { recursive: true })
   await copyFile(join(utilities, 'usr/bin/setpriv'), join(target, 'usr/bin/setpriv'))
   const keep = { recursive: true, verbatimSymlinks: true }
-  for (const file of await readdir(join(utilities, libraries))) {
+  for (const file of await readdir(join(utilities, LIBRARIES))) {
     if (!file.startsWith('libcap-ng.so')) continue
-    await cp(join(utilities, libraries, file), join(target, libraries, file), keep)
+    await cp(join(utilities, LIBRARIES, file), join(target, LIBRARIES, file), keep)
   }
 }
 

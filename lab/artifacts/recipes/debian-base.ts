@@ -2,6 +2,7 @@ import { mkdir, symlink, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 
 import type { BuildContext } from '../recipe.ts'
+import { LIBRARIES } from '../target.ts'
 import { unpack } from './debian-packages.ts'
 import { copyCertificates } from './infra-images.ts'
 
@@ -19,8 +20,8 @@ export const NOT_PACKED = [
   'usr/share/bash-completion',
   'usr/share/menu',
   'usr/share/applications',
-  'usr/lib/x86_64-linux-gnu/gconv',
-  'usr/lib/x86_64-linux-gnu/perl*',
+  `${LIBRARIES}/gconv`,
+  `${LIBRARIES}/perl*`,
   'usr/share/ca-certificates',
   'proc',
   'sys',

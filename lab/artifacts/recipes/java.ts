@@ -1,8 +1,11 @@
-import { cp, mkdir, rename, rm } from 'node:fs/promises'
-import { join } from 'node:path'
+import { copyFile, cp, mkdir, readdir, readlink, rename, rm } from 'node:fs/promises'
+import { existsSync } from 'node:fs'
+import { isAbsolute, join } from 'node:path'
 
 import type { BuildContext, Recipe } from '../recipe.ts'
+import { TARGET } from '../target.ts'
 import { fetchCondaPackage } from '../tools/conda-package.ts'
+import { DEBIAN_TOOLS, fetchDebianFiles } from '../tools/debian-files.ts'
 
 /** By their folder in the artifact. `home` is the part of the package that is kept. */
 const PACKAGES = {
@@ -32,22 +35,43 @@ const PACKAGES = {
 /** Parts of a JDK that a JRE lacks. */
 const UNUSED = ['17/jmods', '17/include', '17/lib/src.zip']
 
-/** From conda-forge, because only Debian's unstable release has both Javas, and it changes daily. */
+/** The last stable release of Debian that has Java 17. */
+const DEBIAN_SUITE = 'bookworm'
+
+const HAS_BOTH = TARGET.java === 'conda-forge'
+
+/** From conda-forge where possible, because only Debian's unstable release has both Javas, and it changes daily. */
 export const java: Recipe = {
   name: 'java',
-  purpose: `OpenJDK 8 and 17, Maven ${PACKAGES.maven.version}`,
+  purpose: `OpenJDK ${HAS_BOTH ? '8 and 17' : '17'}, Maven ${PACKAGES.maven.version}`,
   dependsOn: [],
   sources: ['lab/artifacts/recipes/java.ts'],
   parameters: {},
-  tools: { micromamba: 'client of conda-forge' },
+  tools: { micromamba: 'client of conda-forge', ...DEBIAN_TOOLS },
   async build(context: BuildContext): Promise<void> {
-    for (const [folder, wanted] of Object.entries(PACKAGES)) {
+    for (const [folder, wanted] of Object.entries(
+      HAS_BOTH ? PACKAGES : { maven: PACKAGES.maven },
+    )) {
       const prefix = await fetchCondaPackage(context, wanted)
       await rename(join(prefix, wanted.home), join(context.outDir, folder))
     }
+    if (!HAS_BOTH) await fromDebian(context, join(context.outDir, '17'))
     for (const path of UNUSED)
       await rm(join(context.outDir, path), { recursive: true, force: true })
   },
+}
+
+/** Debian keeps Java's settings in /etc. They replace their links, so that the folder is complete. */
+async function fromDebian(context: BuildContext, home: string): Promise<void> {
+  const root = await fetchDebianFiles(context, DEBIAN_SUITE, 'openjdk-17-jre-headless', TARGET)
+  await rename(join(root, `usr/lib/jvm/java-17-openjdk-${TARGET.name}`), home)
+  for (const entry of await readdir(home, { recursive: true, withFileTypes: true })) {
+    const path = join(entry.parentPath, entry.name)
+    const link = entry.isSymbolicLink() ? await readlink(path) : ''
+    if (!isAbsolute(link)) continue
+    await rm(path)
+    if (existsSync(join(root, link))) await copyFile(join(root, link), path)
+  }
 }
 
 /** Copies a Java into a layer, with only the programs that a JRE has. */

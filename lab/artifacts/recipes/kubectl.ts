@@ -2,26 +2,25 @@ import { copyFile } from 'node:fs/promises'
 import { join } from 'node:path'
 
 import type { BuildContext, Recipe } from '../recipe.ts'
-import { type CondaPackage, fetchCondaPackage } from '../tools/conda-package.ts'
+import { TARGET } from '../target.ts'
+import { DEBIAN_TOOLS, fetchDebianFiles } from '../tools/debian-files.ts'
+import { DEBIAN_SUITES } from '../versions.ts'
 
-/** The newest in conda-forge. It may be older than the lab's Kubernetes, so use only stable APIs. */
-const PACKAGE: CondaPackage = {
-  name: 'kubernetes-client',
-  version: '1.34.3',
-  build: 'h6950dcc_0',
-  sha256: '1d64241b9bc5bd6513094543b98e19ce80918b9df392cee6e001aebaafadcc8e',
-}
+const SUITE = DEBIAN_SUITES.node.version
 
-/** Installs the operator of PostgreSQL. No other part of the lab needs it. */
+/**
+ * Installs the operator of PostgreSQL. No other part of the lab needs it. It may be older than the
+ * lab's Kubernetes, so use only stable APIs.
+ */
 export const kubectl: Recipe = {
   name: 'kubectl',
-  purpose: `kubectl ${PACKAGE.version}`,
+  purpose: `kubectl of Debian ${SUITE}`,
   dependsOn: [],
   sources: ['lab/artifacts/recipes/kubectl.ts'],
-  parameters: {},
-  tools: { micromamba: 'client of conda-forge' },
+  parameters: SUITE,
+  tools: DEBIAN_TOOLS,
   async build(context: BuildContext): Promise<void> {
-    const prefix = await fetchCondaPackage(context, PACKAGE)
-    await copyFile(join(prefix, 'bin/kubectl'), join(context.outDir, 'kubectl'))
+    const root = await fetchDebianFiles(context, SUITE, 'kubectl', TARGET)
+    await copyFile(join(root, 'usr/bin/kubectl'), join(context.outDir, 'kubectl'))
   },
 }

@@ -2,11 +2,10 @@ import { copyFile, link, readdir, symlink } from 'node:fs/promises'
 import { join } from 'node:path'
 
 import { DEFAULT_VERSION, type LabVersion } from '../../../lib/base/model/kubernetes-version.ts'
-import { GoModule } from '../go-build.ts'
 import { KUBERNETES_PACKAGES, type KubernetesPackages, releaseOf } from '../kubernetes-packages.ts'
 import type { BuildContext, Recipe } from '../recipe.ts'
 import { fetchCondaPackage } from '../tools/conda-package.ts'
-import { binaries, MODULE, VERSION_STAMPS } from './binaries.ts'
+import { binaries, copyOfModule, VERSION_STAMPS } from './binaries.ts'
 
 const COMPONENTS = {
   server: ['kube-apiserver', 'kube-controller-manager', 'kube-scheduler'],
@@ -46,7 +45,7 @@ async function download(context: BuildContext, packages: KubernetesPackages): Pr
 }
 
 async function compile(context: BuildContext): Promise<void> {
-  const module = await GoModule.copyOf(context, MODULE)
+  const module = await copyOfModule(context)
   const options = [`-ldflags=-s -w ${VERSION_STAMPS.join(' ')}`, `-o=${context.outDir}/`]
   await module.build('compiling Kubernetes', ['./kubernetes'], options)
   for (const name of Object.values(COMPONENTS).flat())

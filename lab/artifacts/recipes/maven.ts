@@ -29,7 +29,8 @@ export async function fetchJars(
   if (without.length > 0) options.push(`-DexcludeClassifiers=${without.join(',')}`)
   await runMaven(context, ['-B', '--strict-checksums', '-f', pom, COPY, ...options])
   const listed = (await readFile(join(sources, 'jars.sha256'), 'utf8')).trim().split('\n')
-  const expected = new Map(listed.map((line) => [line.slice(66), line.slice(0, 64)]))
+  const wanted = listed.filter((line) => !without.some((one) => line.endsWith(`-${one}.jar`)))
+  const expected = new Map(wanted.map((line) => [line.slice(66), line.slice(0, 64)]))
   for (const file of await readdir(target)) {
     const digest = expected.get(file)
     expected.delete(file)

@@ -6,6 +6,7 @@ import { IMAGES } from '../image-names.ts'
 import { mmdebstrap } from '../mmdebstrap.ts'
 import { OciLayout } from '../oci-layout.ts'
 import type { BuildContext, Recipe } from '../recipe.ts'
+import { LIBRARIES, TARGET } from '../target.ts'
 import { CLOUDNATIVE_PG, IMAGE_CONTENTS } from '../versions.ts'
 
 const MODULE = 'lab/artifacts/cloudnative-pg'
@@ -14,7 +15,6 @@ const VERSION = CLOUDNATIVE_PG.version.slice(1)
 
 /** The folder of PostgreSQL's programs in Debian's packages. */
 const PROGRAMS = 'usr/lib/postgresql/17/bin'
-const LIBRARIES = 'usr/lib/x86_64-linux-gnu'
 
 /** As in the real image, there is no procps. */
 const PACKAGES =
@@ -110,9 +110,10 @@ async function operator(context: BuildContext, target: string): Promise<void> {
   const module = await GoModule.copyOf(context, MODULE)
   await mkdir(join(target, 'operator'), { recursive: true })
   const stamp = `-X ${OPERATOR}/pkg/versions.buildVersion=${VERSION}`
-  const options = [`-ldflags=-s -w ${stamp}`, `-o=${join(target, 'operator/manager_amd64')}`]
+  const program = `operator/manager_${TARGET.name}`
+  const options = [`-ldflags=-s -w ${stamp}`, `-o=${join(target, program)}`]
   await module.build('compiling CloudNativePG', [`${OPERATOR}/cmd/manager`], options)
-  await symlink('operator/manager_amd64', join(target, 'manager'))
+  await symlink(program, join(target, 'manager'))
   const manifest = join(await module.folderOf(OPERATOR), `releases/cnpg-${VERSION}.yaml`)
   await copyFile(manifest, join(context.outDir, 'operator.yaml'))
 }

@@ -3,10 +3,11 @@ import { join } from 'node:path'
 
 import { z } from 'zod'
 
+import { AMD64 } from '../../../lib/base/model/architectures.ts'
 import { ArtifactError } from '../artifact-error.ts'
 import type { BuildContext } from '../recipe.ts'
 
-/** One file of conda-forge. */
+/** One file of conda-forge for x86-64. On other hosts, only one without machine code is of use. */
 export interface CondaPackage {
   readonly name: string
   readonly version: string
@@ -23,6 +24,7 @@ export async function fetchCondaPackage(
   const prefix = join(context.scratchDir, id)
   context.step(`fetching ${name} ${version}`)
   const options = ['--yes', '--no-deps', '--override-channels', '--channel=conda-forge']
+  options.push(`--platform=${AMD64.conda}`)
   const spec = `${name}=${version}=${build}`
   await context.run(['micromamba', 'create', ...options, `--prefix=${prefix}`, spec])
   // micromamba has compared the download with this digest, which is from the channel's index.

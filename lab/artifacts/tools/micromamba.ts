@@ -1,13 +1,13 @@
 import { chmod, mkdir } from 'node:fs/promises'
 import { join } from 'node:path'
 
+import { HOST_ARCHITECTURE } from '../../../lib/base/model/architectures.ts'
 import { ArtifactError } from '../artifact-error.ts'
 import type { BuildContext, Recipe } from '../recipe.ts'
 import { sha256 } from '../seal.ts'
 
 const VERSION = '2.9.0'
-const RELEASE = `https://github.com/mamba-org/micromamba-releases/releases/download/${VERSION}-0/micromamba-linux-64`
-const SHA256 = '366cd9cd8be14df1ab8ed50352a82111082a36686b2d389fdb79a92c3fafb3e3'
+const RELEASE = `https://github.com/mamba-org/micromamba-releases/releases/download/${VERSION}-0/micromamba-${HOST_ARCHITECTURE.conda}`
 
 /** The client of conda-forge, as its makers release it. */
 export const micromamba: Recipe = {
@@ -15,7 +15,7 @@ export const micromamba: Recipe = {
   purpose: `micromamba ${VERSION}`,
   dependsOn: [],
   sources: [],
-  parameters: SHA256,
+  parameters: VERSION,
   tools: { curl: 'Debian package curl' },
   async build(context: BuildContext): Promise<void> {
     context.step(`fetching micromamba ${VERSION}`)
@@ -29,7 +29,7 @@ export const micromamba: Recipe = {
       .catch((cause: Error) => {
         throw new ArtifactError(`${cause.message} ${advice}`, { cause })
       })
-    if ((await sha256(program)) !== SHA256) {
+    if ((await sha256(program)) !== HOST_ARCHITECTURE.sha256.micromamba) {
       throw new ArtifactError(`The downloaded micromamba has the wrong SHA-256. ${advice}`)
     }
     await chmod(program, 0o755)

@@ -22,7 +22,7 @@ export async function runMaven(context: BuildContext, args: readonly string[]): 
   ]
   const env = {
     ...proxy,
-    JAVA_HOME: join(context.input('java'), '8'),
+    JAVA_HOME: join(context.input('java'), '17'),
     MAVEN_OPTS: `-XX:TieredStopAtLevel=1 -Djavax.net.ssl.trustStore=trusted.jks ${process.env['MAVEN_OPTS'] ?? ''}`,
   }
   const program = join(context.input('java'), 'maven/bin/mvn')

@@ -15,6 +15,11 @@ export const DEFAULT_VERSION = '1.36' satisfies LabVersion
 /** The newest version that is downloaded. The default one has to be compiled. */
 export const DOWNLOADED_VERSION = '1.34' satisfies LabVersion
 
+/** The version that a new machine of an architecture has first. */
+export function soonestOn({ lacks }: { readonly lacks: readonly string[] }): LabVersion {
+  return lacks.includes(`kubernetes-${DOWNLOADED_VERSION}`) ? DEFAULT_VERSION : DOWNLOADED_VERSION
+}
+
 /** The lab's version for a cluster of this one: the same, or else the next newer. */
 export function nearestLabVersion(version: string): LabVersion {
   return LAB_VERSIONS.find((one) => minorVersion(one) >= minorVersion(version)) ?? DEFAULT_VERSION

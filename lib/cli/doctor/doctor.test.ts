@@ -20,9 +20,9 @@ test('the doctor says what the lab itself finds missing on this machine', async 
 })
 
 test('the doctor names what works on a machine that has no lab', async () => {
-  const arm = "data:text/javascript,Object.defineProperty(process,'arch',{value:'arm64'})"
+  const other = "data:text/javascript,Object.defineProperty(process,'arch',{value:'riscv64'})"
   const { exitCode, stdout } = await $({
-    env: { ...process.env, NODE_OPTIONS: `--import=${arm}` },
+    env: { ...process.env, NODE_OPTIONS: `--import=${other}` },
     quiet: true,
     nothrow: true,
   })`${process.execPath} ${join(import.meta.dirname, '../main.ts')} doctor --json`
@@ -30,7 +30,7 @@ test('the doctor names what works on a machine that has no lab', async () => {
   expect(JSON.parse(stdout)).toContainEqual({
     check: 'system',
     state: 'problem',
-    text: 'the lab needs x86-64, this is arm64',
+    text: 'the lab needs x86-64 or arm64, this is riscv64',
     todo: expect.stringContaining('--target eks'),
   })
 })

@@ -1,7 +1,12 @@
 import { existsSync, globSync, readFileSync } from 'node:fs'
 import { createRequire } from 'node:module'
 import { resolve } from 'node:path'
-import { DEFAULT_VERSION, DOWNLOADED_VERSION } from '../../base/model/kubernetes-version.ts'
+import { HOST_ARCHITECTURE } from '../../base/model/architectures.ts'
+import {
+  DEFAULT_VERSION,
+  DOWNLOADED_VERSION,
+  soonestOn,
+} from '../../base/model/kubernetes-version.ts'
 import { quote, type TemplateFacts } from '../../runner/config/template.ts'
 
 export const TSCONFIG_FILE = 'tsconfig.json'
@@ -75,7 +80,7 @@ export function knownSettings(facts: TemplateFacts): string[] {
 
 /** A config file with only what is known, and the two settings that most projects need first. */
 export function shortConfig(facts: TemplateFacts = {}): string {
-  const version = `kubernetes: ${quote(facts.kubernetes ?? DOWNLOADED_VERSION)}`
+  const version = `kubernetes: ${quote(facts.kubernetes ?? soonestOn(HOST_ARCHITECTURE))}`
   return configWith([
     ...knownSettings(facts).map((line) => `${line},`),
     `// The lab's version, which should be your cluster's. ${DEFAULT_VERSION} has to be compiled first.`,
@@ -85,7 +90,11 @@ export function shortConfig(facts: TemplateFacts = {}): string {
 
 /** The texts that a plain `init` writes, and that earlier releases wrote. */
 export function blankConfigs(): string[] {
-  return [shortConfig(), configWith([])]
+  return [
+    shortConfig({ kubernetes: DOWNLOADED_VERSION }),
+    shortConfig({ kubernetes: DEFAULT_VERSION }),
+    configWith([]),
+  ]
 }
 
 function configWith(lines: readonly string[]): string {

@@ -2,6 +2,7 @@ import { execFile } from 'node:child_process'
 import { existsSync } from 'node:fs'
 import { promisify } from 'node:util'
 import { z } from 'zod'
+import { architectureOf } from '../../base/model/architectures.ts'
 import { PreflightError } from '../../base/model/errors.ts'
 import { budgetMs } from '../../base/std/budgets.ts'
 import { LAB_COMMAND } from './lab.ts'
@@ -15,7 +16,8 @@ const findingsSchema = z.array(
  * `lab up`. The usual host costs no time.
  */
 export async function refuseUnfitHost(): Promise<void> {
-  const isUsual = process.platform === 'linux' && process.arch === 'x64' && process.getuid?.() === 0
+  const isUsual =
+    process.platform === 'linux' && architectureOf(process.arch) && process.getuid?.() === 0
   if (isUsual && existsSync('/usr/bin/apt-get')) return
   const [program, ...prefix] = LAB_COMMAND
   const { stdout } = await promisify(execFile)(program, [...prefix, 'check'], {

@@ -261,12 +261,13 @@ test.each([
   ])
 })
 
-test('pods for Arm get the plain lab, and the change is named', async () => {
+test('pods for the other architecture get the plain lab, and the change is named', async () => {
+  const other = process.arch === 'arm64' ? 'amd64' : 'arm64'
   const objects = [
     set(
       {
-        nodeSelector: { 'kubernetes.io/arch': 'arm64' },
-        ...on('kubernetes.io/arch', 'In', 'arm64'),
+        nodeSelector: { 'kubernetes.io/arch': other },
+        ...on('kubernetes.io/arch', 'In', other),
       },
       3,
       'db',
@@ -275,7 +276,7 @@ test('pods for Arm get the plain lab, and the change is named', async () => {
   ]
   expect(labShapeOf([objects])).toEqual(PLAIN)
   expect((await withLabClass(objects, { kind: 'lab' }, undefined)).changes).toEqual([
-    expect.stringContaining('arm64'),
+    expect.stringContaining(`ask for ${other}`),
   ])
 })
 

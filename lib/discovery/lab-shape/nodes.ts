@@ -1,4 +1,5 @@
 import type { V1Node } from '@kubernetes/client-node'
+import { HOST_ARCHITECTURE } from '../../base/model/architectures.ts'
 import { LAB_REGION, type NodeLabels, type NodeSize } from '../../base/model/lab-shape.ts'
 import { HOSTNAME_LABEL } from '../../cluster/kube/autoscalers.ts'
 import { ZONE_LABEL } from '../../cluster/kube/volume-affinity.ts'
@@ -17,9 +18,9 @@ export const PLAIN_ROOM: NodeSize = { cpus: 1.7, memoryMiB: 2900, pods: 11 }
 
 const PLAIN_LABELS: NodeLabels = {
   'kubernetes.io/os': 'linux',
-  'kubernetes.io/arch': 'amd64',
+  'kubernetes.io/arch': HOST_ARCHITECTURE.name,
   'beta.kubernetes.io/os': 'linux',
-  'beta.kubernetes.io/arch': 'amd64',
+  'beta.kubernetes.io/arch': HOST_ARCHITECTURE.name,
   'topology.kubernetes.io/region': LAB_REGION,
   'node.kubernetes.io/instance-type': 't3.medium',
   'eks.amazonaws.com/nodegroup': 'zonefall',

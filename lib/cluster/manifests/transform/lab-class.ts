@@ -58,9 +58,9 @@ export async function withLabClass(
 
 /** Does the same for a lab whose storage has been read. */
 export function onLabStorage(given: readonly ManifestObject[], lab: LabStorage): Adapted {
-  const forX86 = withLabArchitecture(given)
-  const { objects, changes } = withClassesOf(lab, forX86.objects)
-  return { objects, changes: [...forX86.changes, ...changes] }
+  const forHost = withLabArchitecture(given)
+  const { objects, changes } = withClassesOf(lab, forHost.objects)
+  return { objects, changes: [...forHost.changes, ...changes] }
 }
 
 /** Whether a claim of these manifests gets a local disk on a lab that has them. */
