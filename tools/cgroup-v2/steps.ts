@@ -82,8 +82,11 @@ export async function queryCassandra(): Seen {
   const { core } = bench.cluster
   const body = { metadata: { name: where.pod }, spec: { containers } }
   await core.createNamespacedPod({ namespace: NAMESPACE, body })
-  const inCassandra = async (...command: string[]): Promise<string> =>
-    (await execInPod(bench.cluster, { ...where, command })).stdout
+  const inCassandra = async (...command: string[]): Promise<string> => {
+    const { exitCode, stdout, stderr } = await execInPod(bench.cluster, { ...where, command })
+    if (exitCode !== 0) throw new Error(`${command[0]} ended with ${exitCode}: ${stderr}`)
+    return stdout
+  }
   await pRetry(() => inCassandra('bash', '-c', ': < /dev/tcp/127.0.0.1/9042'), {
     retries: 60,
     factor: 1,

@@ -23,6 +23,7 @@ export const cassandraFacts = {
   clientSettings: ['consistency', 'replication', 'statements', 'load'],
   // A compaction writes the rows anew, and the commit log may take a quarter of the volume.
   roomFor: (bytes) => 2.75 * bytes + 2 ** 27,
+  tellsCatchUp: true,
   fewestReplicas: {
     count: REPLICATION_FACTOR,
     why: `each row is to be on ${REPLICATION_FACTOR} nodes`,

@@ -9,6 +9,7 @@ export const mysqlFacts = {
   clientSettings: ['writesTo', 'readsFrom', 'statements', 'load'],
   // The binary log has all rows once more.
   roomFor: (bytes) => 2.5 * bytes + 2 ** 29,
+  tellsCatchUp: true,
   fewestReplicas: { count: 2, why: 'each row is to be on a primary and a replica' },
   setups: ['mysql', 'mysql-semisync', 'mysql-group', 'galera'],
   // The variables of the official images, which don't start without one of them, and of Bitnami's.

@@ -22,6 +22,7 @@ export const postgresqlFacts = {
   clientSettings: ['writesTo', 'readsFrom', 'statements', 'load'],
   // By default, a checkpoint keeps the WAL at about 1 GiB.
   roomFor: (bytes) => 1.25 * bytes + Math.min(1.25 * bytes, 1.5 * 2 ** 30) + 2 ** 28,
+  tellsCatchUp: true,
   fewestReplicas: { count: 2, why: 'a replica is to take over from the primary' },
   setups: ['postgresql', 'postgresql-sync', 'patroni', 'patroni-sync'],
   operator: OPERATOR,

@@ -1,3 +1,6 @@
+import { cp, mkdtempDisposable, readFile, writeFile } from 'node:fs/promises'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { ORDERS } from '../../../test/benches/existing-database.ts'
 import { parseSize } from '../../base/model/fill.ts'
@@ -51,8 +54,27 @@ test.for([
   await checkSizes(sources, undefined)
   const place = { target: { kind: 'eks', namespace: 'default' }, runId: 'r' } as const
   const { adapted } = await prepareSetup(setup, sources, place)
-  expect(roomOf(adapted, [name])).toEqual([{ name, bytes: gib * GIB }])
+  expect(roomOf(adapted, [name])).toEqual([{ name, bytes: gib * GIB, dataBytes: gib * GIB }])
   expect(
     roomOf((await prepareSetup(setup, { manifests: {} }, place)).adapted, [name])[0]?.bytes,
   ).toBe(GIB)
+})
+
+test.for([
+  ['postgresql', '20-cluster.yaml', /^ {2}storage:$/m, '  walStorage: { size: 20Gi }\n$&'],
+  [
+    'galera',
+    '50-statefulset.yaml',
+    /^ {2}volumeClaimTemplates:$/m,
+    '$&\n    - { metadata: { name: binlog }, spec: { resources: { requests: { storage: 20Gi } } } }',
+  ],
+] as const)('a large volume for the logs of %s holds no rows', async ([setup, file, at, text]) => {
+  await using folder = await mkdtempDisposable(join(tmpdir(), 'zonefall-sizes-'))
+  await cp(shippedManifests(setup), folder.path, { recursive: true })
+  const path = join(folder.path, file)
+  await writeFile(path, (await readFile(path, 'utf8')).replace(at, text))
+  const check = (bytes: number) =>
+    checkSizes({ sizes: { [setup]: bytes }, manifests: { [setup]: folder.path } }, undefined)
+  await expect(check(4 * GIB)).rejects.toThrow(/^The data volume of \w+ has [14].0 GiB/)
+  await expect(check(GIB / 2)).resolves.toBeUndefined()
 })

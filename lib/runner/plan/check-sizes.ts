@@ -12,6 +12,8 @@ import type { RunOptions } from '../run/records.ts'
 
 /** For an operator whose objects zonefall can't read. */
 const USUAL_REPLICAS = 3
+/** Rows take more than their bytes, with their keys and the gaps in their pages. */
+const ROWS_FACTOR = 1.25
 
 type Sized = Pick<RunOptions, 'sizes' | 'manifests' | 'existing'>
 
@@ -46,7 +48,7 @@ export async function checkSizes(
       throw new PreflightError(
         `zonefall can't fill ${facts?.title ?? setup}. The size works for Cassandra, MySQL, MariaDB and PostgreSQL.`,
         {
-          hint: `Use the setting size for the other databases only. To give ${setup} data, use a Job, or the setUp of eachZone().`,
+          hint: `Leave the size out for ${setup}. To give it data, use a Job, or the setUp of eachZone().`,
         },
       )
     }
@@ -55,12 +57,19 @@ export async function checkSizes(
     const workload = inventory.operator ? undefined : workloadOf(inventory, facts)
     const sets = workload?.sets.map(({ statefulSet }) => statefulSet) ?? []
     // The volumes of a sample grow.
-    const small =
-      setup in manifests && roomOf(inventory.objects, sets).find((one) => one.bytes < needed)
+    const rooms = setup in manifests ? roomOf(inventory.objects, sets) : []
+    const small = rooms.find((one) => one.bytes < needed)
     if (small) {
       throw new PreflightError(
         `Each server of ${small.name} has ${sizeText(small.bytes)}, which is too little for ${size} of rows with their logs.`,
         { hint: `Give its volumes ${volumeText(needed)}, or choose a smaller size.` },
+      )
+    }
+    const cramped = rooms.find((one) => one.dataBytes < ROWS_FACTOR * bytes)
+    if (cramped) {
+      throw new PreflightError(
+        `The data volume of ${cramped.name} has ${sizeText(cramped.dataBytes)}, which is too little for ${size} of rows.`,
+        { hint: `Give it ${volumeText(needed)}, or choose a smaller size.` },
       )
     }
     const [all, free] = [needed * (workload?.replicas ?? USUAL_REPLICAS), await freeBytes?.()]

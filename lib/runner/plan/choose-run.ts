@@ -18,6 +18,7 @@ import { answersFirst, chooseScenarios, isBare, withHold } from './choose-scenar
 import { type FoundOptions, findOptions, type OptionFlags } from './find-options.ts'
 import type { PlannedRun } from './planned-run.ts'
 import { notesOnLoads } from './check-loads.ts'
+import { notesOnCatchUp } from './catch-up-notes.ts'
 import { notesOnSizes } from './check-sizes.ts'
 import { notesOnLeftOutDatabases } from './suites.ts'
 import { shellWord } from '../../base/std/shell-word.ts'
@@ -65,6 +66,7 @@ async function newRun(known: readonly ScenarioInfo[], asked: RunRequest): Promis
       ...notesOnLeftOutDatabases(all, request),
       ...notesOnLoads(selected, found.options),
       ...notesOnSizes(found.options),
+      ...notesOnCatchUp(selected, found.options),
       ...found.notes,
     ],
   }

@@ -2,12 +2,15 @@ import { z } from 'zod'
 import { parseQuantity } from '../../cluster/kube/quantity.ts'
 import type { ManifestObject } from '../../cluster/manifests/manifest-object.ts'
 import { withOperatorsWork } from '../../discovery/recognition/operators-work.ts'
+import { dataVolumeBytes } from '../../cluster/kube/data-volume.ts'
 
 const GIB = 2 ** 30
 
 const claimSchema = z.looseObject({
   spec: z.looseObject({
-    resources: z.looseObject({ requests: z.looseObject({ storage: z.coerce.string() }) }),
+    resources: z.looseObject({
+      requests: z.object({ storage: z.coerce.string() }).catchall(z.coerce.string()),
+    }),
   }),
 })
 const statefulSetSchema = z.looseObject({
@@ -42,6 +45,8 @@ export interface ServerRoom {
   readonly name: string
   /** Of all volumes of one pod. */
   readonly bytes: number
+  /** Of the volume with the rows. */
+  readonly dataBytes: number
 }
 
 /** The StatefulSets with these names, also those that an operator will make. */
@@ -53,7 +58,11 @@ export function roomOf(objects: readonly ManifestObject[], names: readonly strin
     const sizes = set.volumeClaimTemplates.map(
       ({ spec }) => parseQuantity(spec.resources.requests.storage) ?? 0,
     )
-    return { name, bytes: sizes.reduce((sum, one) => sum + one, 0) }
+    return {
+      name,
+      bytes: sizes.reduce((sum, one) => sum + one, 0),
+      dataBytes: dataVolumeBytes(set),
+    }
   })
 }
 
