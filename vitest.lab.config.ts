@@ -12,7 +12,7 @@ giveToSudoUserAtExit()
  * `lab-alone` runs after `lab`, because it measures how long something takes.
  * `sabotage` plants defects and wants to see the scenarios turn red; `lab` has the quickest of them.
  * `long` has the files that take many minutes. `verdicts` tests deployments whose answer is known.
- * `breadth` types a user's commands into a project with the installed package.
+ * `breadth` types a user's commands into a project with the installed package. `guest` emulates arm64.
  * `tools/check/lab-tests.ts` says which files of `lab` run in CI.
  * Run one of them with: npx vitest run --config vitest.lab.config.ts --project 'lab*' PATH
  */
@@ -52,7 +52,7 @@ export default defineConfig({
           maxWorkers: 2,
           sequence: { groupOrder: 0 },
           include: [`${ours}/*.lab.test.ts`],
-          exclude: ['**/node_modules/**', '**/*.{alone,breadth,long,verdicts}.lab.test.ts'],
+          exclude: ['**/node_modules/**', '**/*.{alone,breadth,guest,long,verdicts}.lab.test.ts'],
         },
       },
       {
@@ -100,6 +100,14 @@ export default defineConfig({
           name: 'breadth',
           sequence: { groupOrder: 1 },
           include: ['test/**/*.breadth.lab.test.ts'],
+        },
+      },
+      {
+        test: {
+          ...common,
+          name: 'guest',
+          sequence: { groupOrder: 1 },
+          include: ['tools/**/*.guest.lab.test.ts'],
         },
       },
     ],

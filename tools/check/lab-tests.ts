@@ -154,13 +154,12 @@ export const SECONDS: Readonly<Record<string, number>> = {
   'test/runs/unkind.long.lab.test.ts': 300,
   'test/slow-replica/slow-replica.long.lab.test.ts': 240,
   'test/commands/plan.long.lab.test.ts': 360,
-  'tools/cgroup-v2/cgroup-v2.long.lab.test.ts': 1800,
 }
 
-/** All files of lab tests, except the known verdicts and the breadth suite. */
+/** All files of lab tests, except the known verdicts, the breadth suite and the guest's. */
 export function labTests(root: string): LabTest[] {
   return globSync('{lib,lab,fixtures,test,tools}/**/*.lab.test.ts', { cwd: root })
-    .filter((file) => !/\.(verdicts|breadth)\.lab\.test\.ts$/.test(file))
+    .filter((file) => !/\.(verdicts|breadth|guest)\.lab\.test\.ts$/.test(file))
     .toSorted()
     .map((file) => {
       const seconds = NOT_IN_CI[file]

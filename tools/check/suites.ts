@@ -77,7 +77,7 @@ export const SUITES: Readonly<Record<string, readonly string[]>> = {
   'lib/runner/worker/': [RUNS, PINS, PACKAGE],
   'lib/traffic/workloads/': [TRIAL, 'test/runs/agents'],
 
-  'lab/': ['lab/daemon/', EKS, CRASH, 'lab/', 'lib/cluster/targets/', 'tools/cgroup-v2/'],
+  'lab/': ['lab/daemon/', EKS, CRASH, 'lab/', 'lib/cluster/targets/'],
   'fixtures/': [PINS, TRIAL, RUNS, PACKAGE, SABOTAGE],
   'scenarios/': [PINS, SABOTAGE, TRIAL],
   'manifests/': [PREFLIGHT, TRIAL, COMMANDS, SABOTAGE],

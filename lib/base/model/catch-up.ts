@@ -32,6 +32,8 @@ export const catchUpSchema = z.object({
   pod: z.string(),
   /** From the beginning of the heal. Unless it got the writes, the end of the wait. */
   ms: z.number(),
+  /** When it was last seen without them. Set if zonefall's questions were so slow that `ms` is only an upper bound. */
+  lackedMs: z.number().exactOptional(),
   /** Set if the times count from the effect of a fault that nothing can prolong, such as a kill. */
   isFromEffect: z.literal(true).exactOptional(),
   /** When its pod was Ready, from the same moment. */

@@ -3,12 +3,18 @@ import { formatDuration } from '../std/text.ts'
 
 export function catchUpSentences(catchUp: CatchUp | undefined): string[] {
   if (!catchUp) return []
-  const { state, pod, ms, probeKill } = catchUp
-  const when = `${formatDuration(ms)} after ${catchUp.isFromEffect ? 'the fault' : 'the heal began'}`
-  const had = `${pod} had all earlier writes ${when}`
+  const { state, pod, ms, lackedMs, probeKill } = catchUp
+  const when = (atMs: number): string =>
+    `${formatDuration(atMs)} after ${catchUp.isFromEffect ? 'the fault' : 'the heal began'}`
+  const from = lackedMs
+    ? `between ${formatDuration(lackedMs)} and `
+    : lackedMs === 0
+      ? 'at most '
+      : ''
+  const had = `${pod} had all earlier writes ${from}${when(ms)}`
   const texts = {
     'caught-up': `${had}.`,
-    behind: `${pod} still lacked earlier writes ${when}.`,
+    behind: `${pod} still lacked earlier writes ${when(lackedMs ?? ms)}.`,
     'falling-behind': `${had}, but it falls further behind under this load.`,
     unknown: `zonefall can't tell when ${pod} had caught up.`,
   }

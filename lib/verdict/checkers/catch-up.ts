@@ -18,11 +18,12 @@ export function judgeCatchUp(
   limit: CatchUpLimit | undefined,
 ): { wrong: string[]; unknown: string[] } {
   if (!catchUp || !limit) return { wrong: [], unknown: [] }
-  const { state, ms } = catchUp
+  const { state, ms, lackedMs = ms } = catchUp
   const { goalMs = Infinity } = limit
   const told = catchUpSentences(catchUp)
   if (state === 'unknown') return { wrong: [], unknown: goalMs < Infinity ? told : [] }
-  if (ms > goalMs)
-    return { wrong: [`${told.join(' ')} The goal is ${formatDuration(goalMs)}.`], unknown: [] }
-  return { wrong: state === 'falling-behind' ? told : [], unknown: state === 'behind' ? told : [] }
+  const missed = [`${told.join(' ')} The goal is ${formatDuration(goalMs)}.`]
+  if (lackedMs > goalMs) return { wrong: missed, unknown: [] }
+  if (state === 'falling-behind') return { wrong: told, unknown: [] }
+  return { wrong: [], unknown: ms > goalMs ? missed : state === 'behind' ? told : [] }
 }

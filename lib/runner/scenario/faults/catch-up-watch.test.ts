@@ -86,3 +86,23 @@ test.for<[CatchUp['state'], object | undefined, number, number]>([
     unknown: { length: unknown },
   })
 })
+
+test("the time of zonefall's own questions fails no goal", async () => {
+  let ms = 60_000
+  const has = async () => {
+    const hasAll = ms > 65_000
+    ms += hasAll ? 30_000 : 1000
+    return hasAll || 'some to go'
+  }
+  const watching = new CatchUpWatch({ nowMs: () => ms, mark: async () => has, isCostly: true }, [
+    'back',
+  ])
+  let result: CatchUp | undefined
+  while (!result)
+    result = await watching.look([{ pod: 'back', uid: 'a', volumes: [], ready: true }])
+  const judge = (goalMs: number) => judgeCatchUp(result, { goalMs })
+  const told = expect.stringContaining('back had all earlier writes between 65 s and 96 s after')
+  expect(judge(60_000)).toEqual({ wrong: [told], unknown: [] })
+  expect(judge(80_000)).toEqual({ wrong: [], unknown: [told] })
+  expect(judge(100_000)).toEqual({ wrong: [], unknown: [] })
+})

@@ -4,6 +4,8 @@ import type { HasWrites } from '../database.ts'
 
 /** A server that gets a write within this time is not behind. */
 const KEEPS_UP_MS = 5000
+/** A time counts as exact if the answer before it is no older than this. */
+const EXACT_MS = 5000
 /** A replica that is delayed on purpose takes the same time for each write. */
 const SLOWER = 1.1
 
@@ -26,6 +28,8 @@ export class CatchUpWatch {
   readonly #hit: readonly string[]
   #mark: { readonly has: HasWrites; readonly atMs: number } | undefined
   #lacking: readonly string[]
+  /** The last time at which one of them was not Ready, or certainly lacked a write. */
+  #lackedMs = 0
   readonly #readyMs = new Map<string, number>()
   /** Set once they have the first mark, with how long that took the last of them. */
   #first: { readonly catchUp: CatchUp; readonly lagMs: number } | undefined
@@ -47,6 +51,8 @@ export class CatchUpWatch {
     const ready = placements.filter((one) => one.ready)
     for (const { pod } of ready)
       if (!this.#readyMs.has(pod)) this.#readyMs.set(pod, this.#source.nowMs())
+    if (this.#lacking.some((pod) => !ready.some((one) => one.pod === pod)))
+      this.#lackedMs = this.#source.nowMs()
     if (!this.#mark) {
       // A server that was cut off may still take itself for the primary, so the others come first.
       const sources = ready.toSorted(
@@ -69,6 +75,7 @@ export class CatchUpWatch {
     const first = this.#first
     if (left.length > 0) {
       this.#lacking = left
+      this.#lackedMs = askedMs
       const isSlower = first && askedMs - atMs > SLOWER * first.lagMs + KEEPS_UP_MS
       return isSlower ? { ...first.catchUp, state: 'falling-behind' } : undefined
     }
@@ -90,10 +97,12 @@ export class CatchUpWatch {
   #result(state: CatchUp['state']): CatchUp {
     const [pod = ''] = this.#lacking
     const readyMs = this.#readyMs.get(pod)
+    const [ms, lackedMs] = [Math.round(this.#source.nowMs()), Math.round(this.#lackedMs)]
     return {
       state,
       pod,
-      ms: Math.round(this.#source.nowMs()),
+      ms,
+      ...(state !== 'unknown' && ms - lackedMs > EXACT_MS && { lackedMs }),
       ...(readyMs !== undefined && { readyMs: Math.round(readyMs) }),
     }
   }
