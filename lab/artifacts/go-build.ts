@@ -1,5 +1,5 @@
 import { cp, readFile } from 'node:fs/promises'
-import { join } from 'node:path'
+import { basename, join } from 'node:path'
 
 import { REPOSITORY } from './cache-key.ts'
 import type { BuildContext } from './recipe.ts'
@@ -91,6 +91,16 @@ export class GoModule {
   async folderOf(path: string): Promise<string> {
     await this.go('mod', 'download', path)
     return (await this.go('list', '-m', '-f', '{{.Dir}}', path)).join('')
+  }
+
+  /** Replaces a module that this one requires with a copy that may be changed, and returns its folder. */
+  async ownCopyOf(path: string): Promise<string> {
+    const name = basename(path)
+    const copy = join(this.dir, name)
+    // Go's own copy is read-only.
+    await this.#context.run(['cp', '-R', '--no-preserve=mode', await this.folderOf(path), copy])
+    await this.go('mod', 'edit', `-replace=${path}=./${name}`)
+    return copy
   }
 
   /**

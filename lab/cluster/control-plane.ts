@@ -251,14 +251,7 @@ export class ControlPlane {
     this.#start(
       'cloud-controller-manager',
       join(bin, 'cloud-controller-manager'),
-      [
-        `--kubeconfig=${pki('cloud-controller.kubeconfig')}`,
-        '--cloud-provider=aws',
-        `--cloud-config=${pki('cloud.conf')}`,
-        '--controllers=cloud-node-lifecycle-controller',
-        '--leader-elect=false',
-        '--use-service-account-credentials=false',
-      ],
+      [`--kubeconfig=${pki('cloud-controller.kubeconfig')}`, `--cloud-config=${pki('cloud.conf')}`],
       awsEnvironment(ec2Endpoint),
     )
   }

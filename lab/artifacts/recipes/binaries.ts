@@ -1,9 +1,10 @@
-import { rename, rm } from 'node:fs/promises'
+import { readdir, rename, rm } from 'node:fs/promises'
 import { join } from 'node:path'
 
 import { GO_BUILD_SOURCE, GoModule } from '../go-build.ts'
 import type { BuildContext, Recipe } from '../recipe.ts'
 import { trimAwsClient } from '../trim-aws-client.ts'
+import { trimKubernetesClient } from '../trim-kubernetes-client.ts'
 import { GO_MODULES } from '../versions.ts'
 
 const KUBERNETES = GO_MODULES['k8s.io/kubernetes'].version
@@ -12,16 +13,22 @@ const ATTACHER = 'github.com/kubernetes-csi/external-attacher/v4'
 const PROVISIONER = 'github.com/kubernetes-csi/external-provisioner/v6'
 const DRIVER = 'github.com/kubernetes-sigs/aws-ebs-csi-driver'
 
-const MODULE = 'lab/artifacts/go'
+export const MODULE = 'lab/artifacts/go'
 
 /** Large clients of AWS's SDK, of which little is called. */
-const AWS_CLIENTS = ['ec2', 'sagemaker', 'autoscaling', 'kms', 'elasticloadbalancingv2']
+const AWS_CLIENTS = [
+  'ec2',
+  'sagemaker',
+  'autoscaling',
+  'kms',
+  'elasticloadbalancing',
+  'elasticloadbalancingv2',
+]
 /** The modules that import them. */
 const AWS_CALLERS = [DRIVER, 'k8s.io/cloud-provider-aws']
 
-const API_SERVER = 'k8s.io/apiserver'
-/** Only tests use this file, but it makes Go compile a fake client for every API group. */
-const TEST_HELPER = 'pkg/admission/plugin/policy/generic/policy_test_context.go'
+/** The groups of Kubernetes' API that the add-ons call. */
+const API_GROUPS = ['apps', 'coordination', 'core', 'discovery', 'events', 'storage']
 
 const PACKAGES = [
   './cloud-controller-manager',
@@ -73,13 +80,16 @@ export const binaries: Recipe = {
     GO_BUILD_SOURCE,
     'lab/artifacts/recipes/binaries.ts',
     'lab/artifacts/trim-aws-client.ts',
+    'lab/artifacts/trim-kubernetes-client.ts',
   ],
   parameters: GO_MODULES,
   tools: { go: 'Go 1.26.5 or newer' },
   async build(context: BuildContext): Promise<void> {
-    const module = await copyOfModule(context)
+    const module = await GoModule.copyOf(context, MODULE)
     context.step("fetching AWS's SDK")
     await trimAwsClients(module)
+    await trimKubernetesClient(await module.ownCopyOf('k8s.io/client-go'), API_GROUPS)
+    await trimApiServer(module)
     const packages = [...PACKAGES, ...Object.keys(SIDECARS)]
     await module.build('compiling the add-ons', packages, optionsOf(context))
     // Go names an executable after its folder, which is `cmd`.
@@ -87,15 +97,12 @@ export const binaries: Recipe = {
   },
 }
 
-/** The wrapper module, without `TEST_HELPER`. All copies are alike, so they share compiled packages. */
-export async function copyOfModule(context: BuildContext): Promise<GoModule> {
-  const module = await GoModule.copyOf(context, MODULE)
-  const copy = join(module.dir, 'apiserver')
-  // Go's own copy is read-only.
-  await context.run(['cp', '-R', '--no-preserve=mode', await module.folderOf(API_SERVER), copy])
-  await rm(join(copy, TEST_HELPER))
-  await module.go('mod', 'edit', `-replace=${API_SERVER}=./apiserver`)
-  return module
+/** The sidecars import the package of the whole API server, but call only its signal handler. */
+async function trimApiServer(module: GoModule): Promise<void> {
+  const server = join(await module.ownCopyOf('k8s.io/apiserver'), 'pkg/server')
+  for (const file of await readdir(server)) {
+    if (file.endsWith('.go') && !file.startsWith('signal')) await rm(join(server, file))
+  }
 }
 
 /** Replaces each client with a copy that has only the operations that are called. */

@@ -1,16 +1,20 @@
-import { copyFile, link, readdir, symlink } from 'node:fs/promises'
+import { copyFile, link, readdir, rm, symlink } from 'node:fs/promises'
 import { join } from 'node:path'
 
 import { DEFAULT_VERSION, type LabVersion } from '../../../lib/base/model/kubernetes-version.ts'
+import { GoModule } from '../go-build.ts'
 import { KUBERNETES_PACKAGES, type KubernetesPackages, releaseOf } from '../kubernetes-packages.ts'
 import type { BuildContext, Recipe } from '../recipe.ts'
 import { fetchCondaPackage } from '../tools/conda-package.ts'
-import { binaries, copyOfModule, VERSION_STAMPS } from './binaries.ts'
+import { binaries, MODULE, VERSION_STAMPS } from './binaries.ts'
 
 const COMPONENTS = {
   server: ['kube-apiserver', 'kube-controller-manager', 'kube-scheduler'],
   node: ['kube-proxy', 'kubelet'],
 } as const
+
+/** Only tests use this file of the API server, but it makes Go compile a fake client for every API group. */
+const TEST_HELPER = 'pkg/admission/plugin/policy/generic/policy_test_context.go'
 
 /** All executables of a lab with this version: its own, and hard links to the add-ons. */
 export function kubernetes(version: LabVersion): Recipe {
@@ -45,7 +49,8 @@ async function download(context: BuildContext, packages: KubernetesPackages): Pr
 }
 
 async function compile(context: BuildContext): Promise<void> {
-  const module = await copyOfModule(context)
+  const module = await GoModule.copyOf(context, MODULE)
+  await rm(join(await module.ownCopyOf('k8s.io/apiserver'), TEST_HELPER))
   const options = [`-ldflags=-s -w ${VERSION_STAMPS.join(' ')}`, `-o=${context.outDir}/`]
   await module.build('compiling Kubernetes', ['./kubernetes'], options)
   for (const name of Object.values(COMPONENTS).flat())

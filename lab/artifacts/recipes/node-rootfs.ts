@@ -45,6 +45,8 @@ export const nodeRootfs: Recipe = {
     )
     await mmdebstrap(context, context.outDir, DEBIAN_SUITES.node.version, PACKAGES, [
       '--variant=minbase',
+      // An interrupted build is discarded, so dpkg need not sync each file.
+      '--dpkgopt=force-unsafe-io',
       ...noDocumentation,
     ])
     const dev = join(context.outDir, 'dev')

@@ -8,8 +8,9 @@ export CASSANDRA_CONF=/tmp/conf CASSANDRA_LISTEN_ADDRESS=127.0.0.1
 export CASSANDRA_ENDPOINT_SNITCH=GossipingPropertyFileSnitch MAX_HEAP_SIZE=512M
 JVM_EXTRA_OPTS=-XX:ArchiveClassesAtExit=/archives/cassandra.jsa docker-entrypoint.sh &
 server=$!
-for _ in $(seq 240); do
-  if cqlsh -e 'SELECT host_id FROM system.local' 127.0.0.1 2> /dev/null; then break; fi
+# Each start of cqlsh takes the server's CPU time, so it waits until the port is open.
+for _ in $(seq 1200); do
+  if { : <> /dev/tcp/127.0.0.1/9042 && cqlsh -e 'SELECT host_id FROM system.local' 127.0.0.1; } 2> /dev/null; then break; fi
   kill -0 "$server"
   sleep 0.5
 done
