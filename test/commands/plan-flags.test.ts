@@ -34,3 +34,10 @@ test('a plan says if the time limit is shorter than the run', SLOW, async () => 
   expect(await plan('-f', 'manifests/etcd', '--time-limit', '5m')).toMatch(warning)
   expect(await plan('-f', 'manifests/etcd', '--time-limit', '2h')).not.toContain('time limit')
 })
+
+test.for([
+  [['etcd'], 'The lab runs Kubernetes 1.3'],
+  [['-f', 'manifests/etcd'], 'The lab runs Kubernetes 1.36.'],
+] as const)('a plan of %s names the version of Kubernetes', SLOW, async ([args, sentence]) => {
+  expect(await plan(...args)).toContain(sentence)
+})

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { manifestsInScope } from '../manifests/transform/in-scope.ts'
 import { scopeOf } from './scope.ts'
-import { taintsOfGroups } from './tolerated.ts'
+import { notesOnTolerated, taintsOfGroups } from './tolerated.ts'
 
 const GROUP = 'eks.amazonaws.com/nodegroup'
 const qa = { key: 'team', value: 'qa', effect: 'NoSchedule' }
@@ -42,5 +42,13 @@ test('pods and the clusters of an operator get the tolerations, also without any
   expect(manifestsInScope(objects, { tolerated: [qa] })).toMatchObject([
     { object: { spec: { tolerations: [qa] } } },
     { object: { spec: { affinity: { tolerations: [qa] } } } },
+  ])
+})
+
+test('a group without nodes, and a taint that only some nodes of a group have, are named', () => {
+  const nodes = [node('a', 'chaos', qa), node('b', 'chaos'), node('c', 'whole', qa)]
+  expect(notesOnTolerated(['chaoss', 'chaos', 'whole'], nodes)).toEqual([
+    '"tolerateTaintsOf" in the consent names chaoss, but no node is in such a group.',
+    'The taint team=qa:NoSchedule does not count as one of the group chaos, because it is missing on b.',
   ])
 })

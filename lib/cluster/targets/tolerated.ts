@@ -24,3 +24,28 @@ export function taintsOfGroups(
   })
   return taints.map(({ key, value, effect }) => ({ key, ...(value && { value }), effect }))
 }
+
+/**
+ * Says why an entry of the consent's `tolerateTaintsOf` does less than its author may expect.
+ *
+ * @param nodes all that the cluster has
+ */
+export function notesOnTolerated(
+  groups: readonly string[],
+  nodes: readonly V1Node[],
+  instances: readonly InstanceFact[] = [],
+): string[] {
+  const taintsOf = (node: V1Node): string[] => lastingTaints(node).map((taint) => taintText(taint))
+  return groups.flatMap((group) => {
+    const members = nodes.filter((node) => isInAnyGroup(node, [group], instances))
+    if (members.length === 0) {
+      return `"tolerateTaintsOf" in the consent names ${group}, but no node is in such a group.`
+    }
+    return [...new Set(members.flatMap(taintsOf))].flatMap((taint) => {
+      const [other] = members.filter((node) => !taintsOf(node).includes(taint))
+      return other
+        ? `The taint ${taint} does not count as one of the group ${group}, because it is missing on ${other.metadata?.name}.`
+        : []
+    })
+  })
+}

@@ -194,9 +194,12 @@ export const settingsSchema = z.strictObject({
    * falls back on those builds.
    */
   labImages: z.enum(['auto', 'real', 'own']).meta({ default: 'auto' }).exactOptional(),
-  /** The lab's version. Without it, most samples run on 1.34, which need not be compiled. */
+  /** The lab's version. The default applies to your own manifests. Most samples take 1.34, which need not be compiled. */
   kubernetes: z
-    .enum(LAB_VERSIONS, `expected one of ${LAB_VERSIONS.join(', ')}, in quotes`)
+    .enum(
+      LAB_VERSIONS,
+      `expected one of '${LAB_VERSIONS.join("', '")}'; for another version, take the next newer one`,
+    )
     .meta({ default: DEFAULT_VERSION })
     .exactOptional(),
   /** The operators that a run installs on the lab, in this order. */

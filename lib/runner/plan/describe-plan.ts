@@ -38,6 +38,7 @@ import {
   planImages,
   type PlannedImage,
 } from './images.ts'
+import { labVersionNote } from './lab-version.ts'
 import type { PlannedObject } from './objects.ts'
 import { isThere, placesOf, planSystems } from './places.ts'
 import type { RunPlan } from './plan-run.ts'
@@ -121,8 +122,8 @@ export async function describePlan(planned: RunPlan, prices: Prices): Promise<Pl
     const fitting = fitToZones(selected, zones, options.zone)
     return await describeOn(preview, { ...planned, selected: fitting }, prices)
   } catch (error) {
-    if (error instanceof PreflightError || !preview?.refusals.length) throw error
-    // Missing rights or credentials break the plan too, and the refusal says how to get them.
+    if (!preview?.refusals.length) throw error
+    // What lacks here, such as rights or the consent, may be the error's cause. A run names it first too.
     throw asError(preview.refusals, preview.description)
   }
 }
@@ -220,7 +221,7 @@ async function describeOn(
     ],
     notes: [
       ...notes,
-      ...(options.kubernetes ? [`The lab runs Kubernetes ${options.kubernetes}.`] : []),
+      ...(kind === 'lab' && (!found || options.kubernetes) ? [labVersionNote(run.place)] : []),
       ...notesOnOperators(operators),
       ...doubts,
       ...notesOnMovedImages(given),

@@ -13,6 +13,7 @@ import { imagesOfUser } from './images.ts'
 import type { PlannedRun } from './planned-run.ts'
 import { judgeVersion } from '../preflight/judges/version.ts'
 import { PreflightError } from '../../base/model/errors.ts'
+import { refuseLackingVersion } from './lab-version.ts'
 
 /** A planned run, with what its planning has found out. `run` carries it out, and `plan` describes it. */
 export interface RunPlan extends PlannedRun, Pick<ChosenRun, 'discoveries' | 'notes'> {
@@ -33,6 +34,7 @@ export async function planRun(
   const { reach, ...chosen } = await chooseRun(known, request)
   const { selected, operators } = chosen
   const { manifests, kubernetes, timers, unkind } = chosen.options
+  if (kubernetes && request.target === 'lab') refuseLackingVersion(kubernetes)
   const deployed = await Promise.all(
     setupsOf(selected).map((setup) => setupManifests(setup, manifests)),
   )

@@ -1,5 +1,6 @@
 import type { Refusal } from '../../../base/model/refusal.ts'
 import type { TargetDescription } from '../../../base/model/target.ts'
+import { notesOnTolerated } from '../../../cluster/targets/tolerated.ts'
 import { isRefusal } from '../consent.ts'
 import { architectureNotes, judgeArchitecture } from '../judges/architecture.ts'
 import { autoscalerNotes } from '../judges/autoscalers.ts'
@@ -69,6 +70,12 @@ export function decide(
       ...notesOf(isRefusal(consent) ? undefined : groups, zones, account),
       ...(isRefusal(consent) ? [] : idleLossNotes(consentData)),
       ...(isRefusal(consent) ? [] : switchoverNotes(consentData, existing)),
+      ...notesOnTolerated(
+        isRefusal(consent) ? [] : (consent.tolerateTaintsOf ?? []),
+        // An empty NodePool has only its stand-ins.
+        [...facts.nodes, ...nodes],
+        account?.instances,
+      ),
       ...limitsInWords(permission.limits),
       ...outages.notes,
       ...members.notes,
