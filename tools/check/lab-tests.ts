@@ -45,9 +45,9 @@ export const NOT_IN_CI: Readonly<Record<string, number>> = {
   'test/runs/large-cluster.lab.test.ts': 60,
   'test/runs/stopped.lab.test.ts': 130,
   'test/own-load/fill.lab.test.ts': 40,
-  'test/under-load/busy.lab.test.ts': 230,
-  'test/under-load/filled.lab.test.ts': 230,
-  'test/under-load/rate.lab.test.ts': 220,
+  'test/under-load/busy.alone.lab.test.ts': 230,
+  'test/under-load/filled.alone.lab.test.ts': 230,
+  'test/under-load/rate.alone.lab.test.ts': 220,
   'tools/package.lab.test.ts': 220,
 }
 
