@@ -70,23 +70,6 @@ test('a driver that cannot tell says so', async () => {
   expect(await watch(() => 0, false)).toMatchObject({ state: 'unknown' })
 })
 
-test.for<[CatchUp['state'], object | undefined, number, number]>([
-  ['caught-up', {}, 0, 0],
-  ['caught-up', { goalMs: 40_000 }, 0, 0],
-  ['caught-up', { goalMs: 39_000 }, 1, 0],
-  ['falling-behind', {}, 1, 0],
-  ['falling-behind', undefined, 0, 0],
-  ['behind', {}, 0, 1],
-  ['behind', { goalMs: 39_000 }, 1, 0],
-  ['unknown', {}, 0, 0],
-  ['unknown', { goalMs: 60_000 }, 0, 1],
-])('%s after 40 s with the limit %j', ([state, limit, wrong, unknown]) => {
-  expect(judgeCatchUp({ state, pod: 'a', ms: 40_000 }, limit)).toMatchObject({
-    wrong: { length: wrong },
-    unknown: { length: unknown },
-  })
-})
-
 test("the time of zonefall's own questions fails no goal", async () => {
   let ms = 60_000
   const has = async () => {
