@@ -21,17 +21,23 @@ export function judgeBackgroundShares(
   all: readonly Phase[],
 ): Judgement<AvailabilityEvidence>[] {
   const details = covered.flatMap((phase) => {
-    // Refusals are expected only from when a fault was seen to act.
-    const fromNs = maxRatio < 1 ? Math.max(phase.fromNs, ...(phase.seenNs ?? [])) : phase.fromNs
-    if (phase.untilNs - fromNs < SHORTEST_NS) return []
-    const due = background.filter(({ dueNs }) => dueNs >= fromNs && dueNs < phase.untilNs)
-    return [...Map.groupBy(due, ({ zone }) => zone)].flatMap(([zone, own]) => {
-      const served = own.filter(
-        ({ outcome, doneNs }) => outcome === 'ok' && (maxRatio === 1 || doneNs < phase.untilNs),
-      )
-      const [ok, count] = [countOf(served), countOf(own)]
-      if (ok / count >= minRatio && ok / count <= maxRatio) return []
-      return `${ok} of the ${count} operations of the background load in ${zone} were acknowledged ${phaseText(phase, all)}.`
+    const { untilNs, seenNs = [phase.fromNs] } = phase
+    // Refusals are expected from when the first fault was seen to act. Errors count from the start, but answers
+    // from before the last fault acted can't make up for later errors.
+    const starts = (
+      maxRatio < 1 ? [Math.min(...seenNs)] : [phase.fromNs, Math.max(...seenNs)]
+    ).filter((fromNs) => untilNs - fromNs >= SHORTEST_NS)
+    return [...Map.groupBy(background, ({ zone }) => zone)].flatMap(([zone, own]) => {
+      const shares = starts.map((fromNs) => {
+        const due = own.filter(({ dueNs }) => dueNs >= fromNs && dueNs < untilNs)
+        const served = due.filter(
+          ({ outcome, doneNs }) => outcome === 'ok' && (maxRatio === 1 || doneNs < untilNs),
+        )
+        return { ok: countOf(served), count: countOf(due) }
+      })
+      const broken = shares.find(({ ok, count }) => ok / count < minRatio || ok / count > maxRatio)
+      if (!broken) return []
+      return `${broken.ok} of the ${broken.count} operations of the background load in ${zone} were acknowledged ${phaseText(phase, all)}.`
     })
   })
   const [summary] = details

@@ -1,0 +1,105 @@
+import { expect, test } from 'vitest'
+import type { Counted } from '../../base/model/rate.ts'
+import { judgeBackgroundShares } from './background-shares.ts'
+import { divideIntoPhases } from './phases.ts'
+import { checkService } from './service.ts'
+import { record } from './testing/records.ts'
+
+const S = 1e9
+/** In seconds: when a fault began, when it was seen to act, and its heal. */
+type Fault = [number, number, number]
+/** So many operations of the background load, with the second in which they were due, and in which they ended. */
+type Some = [count: number, due: number, done?: number]
+
+/**
+ * Judges a load of 100 operations a second in the background. They and the logged ones all do what the claim
+ * expects, but for some in the background.
+ */
+function verdictOf(
+  claim: { minRatio: number } | { maxRatio: number },
+  faults: Fault[],
+  [count, due, done = due + 0.01]: Some,
+): string {
+  const isRefusal = 'maxRatio' in claim
+  const usual = (second: number) =>
+    ({
+      zone: 'a',
+      kind: 'insert',
+      dueNs: second * S,
+      doneNs: (second + 0.01) * S,
+      outcome: isRefusal && second >= 10 && second < 50 ? 'fail' : 'ok',
+    }) as const
+  const history = Array.from({ length: 240 }, (_, at) =>
+    record({ ...usual(at / 4), sentNs: (at / 4) * S }),
+  )
+  const background: Counted[] = [
+    ...Array.from({ length: 60 }, (_, second) => Object.assign(usual(second), { count: 100 })),
+    { ...usual(due), doneNs: done * S, outcome: isRefusal ? 'ok' : 'fail', count },
+  ]
+  const times = faults.map(([begin, seen, end]) => ({
+    beginNs: begin * S,
+    seenNs: seen * S,
+    endNs: end * S,
+    backNs: end * S,
+  }))
+  const phases = divideIntoPhases(times, [], 60 * S)
+  const clock = { clockUncertaintyNs: 0, phases, load: { background, busy: [] } }
+  return checkService(history, { zones: ['a'], phase: 'during', ...claim }, clock).verdict
+}
+
+const SEEN_LATE: Fault = [10, 30, 50]
+
+test.for<[string, Fault[], Some, string]>([
+  ['one answer under the fault', [SEEN_LATE], [1, 40], 'false'],
+  ['answers before the fault was seen to act', [SEEN_LATE], [50, 20], 'true'],
+  ['answers that came only after the heal', [SEEN_LATE], [50, 48, 51], 'true'],
+  [
+    'one answer before a second fault',
+    [
+      [10, 11, 50],
+      [29, 30, 50],
+    ],
+    [1, 20],
+    'false',
+  ],
+])('a claim that all were refused, with %s in the background', ([, faults, some, verdict]) => {
+  expect(verdictOf({ maxRatio: 0 }, faults, some)).toBe(verdict)
+})
+
+test.for<[string, Fault[], Some, string]>([
+  ['errors before the fault', [SEEN_LATE], [90, 5], 'true'],
+  ['errors after the heal', [SEEN_LATE], [90, 55], 'true'],
+  ['errors before the fault was seen to act', [SEEN_LATE], [90, 20], 'false'],
+  ['0.5 % of errors since it was seen to act', [SEEN_LATE], [10, 40], 'true'],
+  ['1.5 % of errors since it was seen to act', [SEEN_LATE], [30, 40], 'false'],
+  [
+    '1.5 % of errors since a second fault',
+    [
+      [10, 11, 50],
+      [29, 30, 50],
+    ],
+    [30, 40],
+    'false',
+  ],
+  // They are counted by the second, so most of them may have been due after the heal.
+  ['errors in the second of an early heal', [[10, 10, 11.1]], [50, 11], 'true'],
+])('a claim that 99 percent succeed, with %s in the background', ([, faults, some, verdict]) => {
+  expect(verdictOf({ minRatio: 0.99 }, faults, some)).toBe(verdict)
+})
+
+test('an answer that came just after the heal is no error', () => {
+  const phases = divideIntoPhases(
+    [{ beginNs: 0, seenNs: 0, endNs: 5 * S, backNs: 5 * S }],
+    [],
+    9 * S,
+  )
+  const late: Counted = {
+    zone: 'a',
+    kind: 'insert',
+    dueNs: 4.9 * S,
+    doneNs: 5.1 * S,
+    outcome: 'ok',
+    count: 9,
+  }
+  expect(judgeBackgroundShares([late], { minRatio: 1 }, phases, phases)).toEqual([])
+})
