@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest'
+import { NO_RECORD, type OperationRecord } from '../../base/model/operation.ts'
 import type { BusySpan, Counted } from '../../base/model/rate.ts'
-import { measureLoad } from './carried-load.ts'
+import { type FaultSpan, measureLoad } from './carried-load.ts'
 import { judgeLoad } from './load-limits.ts'
 import { divideIntoPhases } from './phases.ts'
 import { checkService } from './service.ts'
@@ -137,4 +138,164 @@ test('servers that are too slow for a part of a stated rate are overloaded, alth
     medianMs: 30,
   })
   expect(loadOf((_, slot) => (slot % 4 === 0 ? undefined : 13)).load?.overload).toBeUndefined()
+})
+
+type Change = Partial<Pick<OperationRecord, 'kind' | 'outcome' | 'forZone'>> & { ms?: number }
+
+/** The figures after a change to the operations, both the logged ones and those in the background. */
+function changedLoad(
+  latency: Latency,
+  change: (second: number, outcome: string) => Change | false,
+  fault: Partial<FaultSpan> = {},
+) {
+  const changed = <One extends Omit<Counted, 'count'>>(one: One): One => {
+    const { ms, ...rest } = change(one.dueNs / S, one.outcome) || {}
+    return { ...one, ...rest, ...(ms && { doneNs: one.dueNs + ms * 1e6 }) }
+  }
+  const { history, facts } = loadOf(latency)
+  const background = facts.background.map(changed)
+  return measureLoad(history.map(changed), { ...facts, background }, { ...FAULT, ...fault })
+}
+
+test.for<[string, Partial<OperationRecord>]>([
+  ['operations that a lost client has left without a record', { error: NO_RECORD }],
+  ['background writes that the history has because they are in doubt', { background: true }],
+  ['the last reads', { kind: 'read', dueNs: 100 * S }],
+])('%s do not count against the database', ([, fields]) => {
+  const { history, facts } = loadOf(prompt)
+  const more = history.slice(400).map((one) => record({ ...one, outcome: 'info', ...fields }))
+  const load = measureLoad([...history, ...more], facts, { ...FAULT, untilNs: Infinity })
+  expect(load).toMatchObject({ offeredPerSecond: 1000, servedPerSecond: 1000, p99Ms: 48 })
+})
+
+test('a load of only reads is measured too', () => {
+  expect(changedLoad(prompt, () => ({ kind: 'read' }))).toMatchObject({ p99Ms: 48 })
+})
+
+test('the whole load is measured from the takeover, and without the client that is cut off', () => {
+  const { history, facts } = loadOf(prompt)
+  const during = history.filter(({ dueNs }) => dueNs >= 10 * S)
+  const cutOff = during.map((one) => record({ ...one, zone: 'b', outcome: 'info' }))
+  const taken = during.slice(80).map((one) => record({ ...one, forZone: 'b' }))
+  expect(measureLoad([...history, ...cutOff, ...taken], facts, FAULT)).toMatchObject({
+    zones: ['a'],
+    forZones: ['b'],
+    offeredPerSecond: 1020,
+    servedPerSecond: 1020,
+  })
+})
+
+test.for<[string, Latency, number | undefined]>([
+  ['no downtime', prompt, undefined],
+  ['downtime until the heal', () => undefined, undefined],
+  [
+    'a relapse after 4 s',
+    (second) => (second >= 20 && second < 24 ? 48 : failover(second, 0)),
+    20_000,
+  ],
+  [
+    'a relapse after 5 s',
+    (second) => (second >= 20 && second < 25 ? 48 : failover(second, 0)),
+    10_000,
+  ],
+])('the length of the failover, with %s', ([, latency, failoverMs]) => {
+  expect(loadOf(latency).load?.failoverMs).toBe(failoverMs)
+})
+
+test.for<[string, Latency, [string, boolean][]]>([
+  ['slow answers', slowTail, [['300 ms', false]]],
+  [
+    '2 % of errors',
+    (_, slot) => (slot % 50 === 0 ? undefined : 48),
+    [['above any limit, because over 1 % failed', false]],
+  ],
+  [
+    '2 % of errors, and downtime just before the heal',
+    (second, slot) => (slot % 50 === 0 || second >= 67 ? undefined : 48),
+    [['above any limit, because over 1 % failed', false]],
+  ],
+  // The limit on downtime judges the rest.
+  [
+    'errors that lead up to downtime until the heal',
+    (second, slot) => (second >= 14 || slot % 20 === 0 ? undefined : 48),
+    [['48 ms', true]],
+  ],
+  [
+    'downtime from the middle until the heal',
+    (second) => (second < 40 ? 48 : undefined),
+    [['48 ms', true]],
+  ],
+  ['no answer at all', () => undefined, []],
+])('what the goal p99 reports after %s', ([, latency, expected]) => {
+  const { history, facts } = loadOf(latency)
+  const load = measureLoad(history, { background: facts.background, busy: [] }, FAULT)
+  expect(judgeLoad(load, 50).map(({ measure }) => [measure.value, measure.holds])).toEqual(expected)
+})
+
+test('without a stated rate, a fault that ends soon after its failover raises no doubt about a rate', () => {
+  const { history } = loadOf((second, slot) =>
+    slot % 50 === 0 ? undefined : failover(second, slot),
+  )
+  const load = measureLoad(history, { background: [], busy: [] }, { ...FAULT, untilNs: 41 * S })
+  expect(judgeLoad(load, undefined)).toEqual([])
+})
+
+test.for<[string, (second: number) => Change | false, number]>([
+  ['leaves out the slow start', (second) => second < 5 && { ms: 900 }, 48],
+  ['leaves out errors', (second) => second >= 25 && second < 26 && { outcome: 'fail' }, 48],
+  [
+    'is that of earlier answers if there were no others',
+    (second) => second >= 10 && { outcome: 'fail' },
+    12,
+  ],
+])('the latency before the fault %s', ([, change, p99BeforeMs]) => {
+  expect(changedLoad(prompt, change, { fromNs: 30 * S })).toMatchObject({ p99BeforeMs })
+})
+
+test("the figures say if the lab's zones share their cores", () => {
+  const { history, facts } = loadOf(prompt)
+  expect(measureLoad(history, { ...facts, sharesCores: true }, FAULT)?.sharesCores).toBe(true)
+})
+
+const crawling: Latency = () => 2000
+/** A quarter of the operations time out, and the others take this long. */
+function shedding(ms: number): Latency {
+  return (_, slot) => (slot % 4 === 0 ? undefined : ms)
+}
+const refusedAtOnce = (_: number, outcome: string): Change | false => outcome !== 'ok' && { ms: 1 }
+
+test.for<[string, Parameters<typeof changedLoad>, boolean]>([
+  ['slow answers until the heal', [crawling, () => false], true],
+  [
+    'slow answers under a fault that takes no server',
+    [crawling, () => false, { takesServers: false }],
+    false,
+  ],
+  ['slow answers under a fault of 10 s', [crawling, () => false, { untilNs: 20 * S }], false],
+  [
+    'slow answers, and none before the fault',
+    [crawling, (second) => second < 10 && { outcome: 'fail' }],
+    false,
+  ],
+  [
+    'timeouts that follow a failover with quick errors',
+    [shedding(30), (second) => second >= 10 && second < 40 && { outcome: 'fail', ms: 1 }],
+    true,
+  ],
+  ['quick errors, while the answers take 80 ms', [shedding(80), refusedAtOnce], false],
+  [
+    'quick errors, while the answers take three times as long as before',
+    [
+      shedding(150),
+      (second, outcome) => (second < 10 ? { ms: 50 } : refusedAtOnce(second, outcome)),
+    ],
+    false,
+  ],
+])('whether the survivors seem overloaded after %s', ([, given, isOverloaded]) => {
+  expect(changedLoad(...given)?.overload !== undefined).toBe(isOverloaded)
+})
+
+test('without a stated rate, timeouts beside prompt answers are no sign of an overload', () => {
+  const { history } = loadOf(shedding(30))
+  expect(measureLoad(history, { background: [], busy: [] }, FAULT)).not.toHaveProperty('overload')
 })

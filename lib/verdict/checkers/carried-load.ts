@@ -56,12 +56,15 @@ export function measureLoad(
   if (!span) return undefined
   const all = [...logged, ...facts.background.filter(isLeft)]
   const isDown = downtimeIn(logged, span)
-  const failover = failoverIn(isDown, span)
+  const first = firstDowntimeIn(isDown, span)
+  const failover = first.lasts ? undefined : first
+  // Downtime that lasts is for other checks to judge, with the errors that lead up to it. Earlier errors count.
+  const excusedFromNs = first.lasts ? first.fromNs - STEADY_NS : Infinity
   const due = within(all, span).filter(({ dueNs }) => !failover || !isIn(dueNs, failover))
   const lengthNs = lengthOf(span) - (failover ? lengthOf(failover) : 0)
   const figuresOf = (some: readonly Operation[]): LoadFigures => {
-    // Downtime that lasts is for other checks to judge.
-    const p99Ms = latencyMs(failover ? some : some.filter(isServed), 0.99)
+    const counted = some.filter((one) => isServed(one) || one.dueNs < excusedFromNs)
+    const p99Ms = latencyMs(counted, 0.99)
     const last = within(some, { ...span, fromNs: span.untilNs - TELLING_NS })
     const steady = last.filter(({ dueNs }) => !isDown(dueNs))
     const late = countOf(steady.filter((one) => !isPrompt(one))) / Math.max(1, countOf(steady))
@@ -113,14 +116,14 @@ function downtimeIn(logged: readonly LoggedOperation[], span: Span): (ns: number
   return (ns) => bad.some((seconds) => seconds.has(Math.floor((ns - span.fromNs) / SECOND_NS)))
 }
 
-/** @returns an empty span without any downtime; undefined if service doesn't become steady */
-function failoverIn(isDown: (ns: number) => boolean, span: Span): Span | undefined {
+/** @returns an empty span without any downtime. It `lasts` if service doesn't become steady. */
+function firstDowntimeIn(isDown: (ns: number) => boolean, span: Span): Span & { lasts?: true } {
   let failover: Span | undefined
   for (let ns = span.fromNs; ns < span.untilNs; ns += SECOND_NS) {
     if (isDown(ns)) failover = { fromNs: failover?.fromNs ?? ns, untilNs: ns + SECOND_NS }
     else if (failover && ns + SECOND_NS - failover.untilNs >= STEADY_NS) return failover
   }
-  return failover ? undefined : { fromNs: span.fromNs, untilNs: span.fromNs }
+  return failover ? { ...failover, lasts: true } : { fromNs: span.fromNs, untilNs: span.fromNs }
 }
 
 function overloadOf(
