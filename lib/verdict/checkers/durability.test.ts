@@ -59,6 +59,17 @@ test('a lost write names the warning that came with its acknowledgement', () => 
   expect(checkDurability(history, exact).summary).toContain('with the warning "not replicated"')
 })
 
+test.for<[string, string[], number, string, RegExp]>([
+  ['all are there', ['a-1'], 0, 'true', /^All 11 acknowledged/],
+  ['some were not judged', ['a-1'], 5, 'unknown', /^5 acknowledged .* more may be lost\.$/],
+  ['one is lost, and some were not judged', [], 5, 'false', /^At least 1 of 16 acknowledged/],
+])('writes with a background load: %s', ([, shown, unjudged, verdict, summary]) => {
+  const options = { ...exact, background: { kept: 10, unjudged } }
+  const result = checkDurability([insert('a-1', 1, 2), read(3, 4, shown)], options)
+  expect(result).toMatchObject({ verdict, summary: expect.stringMatching(summary) })
+  expect(result.evidence.unjudged ?? 0).toBe(unjudged)
+})
+
 const at = (second: number) => `${second}.000 s after the clients' start`
 const readAt = (second: number) => `the read that client-b in us-east-1b sent ${at(second)}`
 

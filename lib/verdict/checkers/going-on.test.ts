@@ -14,6 +14,7 @@ test.for<[string, Partial<GoingOnClaim> & { phases?: readonly Phase[] }, Change[
   ['another zone was never served', {}, [where(0, 32, FAILS, B)], /^true/],
   ['only the other zone is served', BOTH, [DOWN], /^false: .*\(0 of 5 writes in a\)/],
   ['only pinned writes are', { of: 'writes' }, [where(0, 32, { pinned: true })], /^unknown/],
+  ['only the background load is', {}, [where(10, 32, { background: true })], /^unknown/],
   ['reads fail', {}, [where(10, 32, FAILS, READS)], /^false: .*\(0 of 5 reads in a\)/],
   [
     'reads fail, and the check is about writes',

@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest'
 import type { OperationRecord } from '../../base/model/operation.ts'
 import { judgeLateHarm } from './late-harm.ts'
+import { FAILS, mixedLoad, ONE_FAULT, where } from './testing/mixed-load.ts'
 import { record } from './testing/records.ts'
 
 const phases = [{ name: 'during', fromNs: 10e9, untilNs: 100e9, seenNs: [10e9] }]
@@ -25,4 +26,11 @@ test.for<[string, (second: number) => Partial<OperationRecord> | undefined, RegE
       : []
   })
   expect(judgeLateHarm(history, phases, 100e9, true)[0]?.summary ?? '').toMatch(said)
+})
+
+test.for(['write', 'read'] as const)('if only each %s is refused, only those are down', (kind) => {
+  const history = mixedLoad(where(10, 32, FAILS, { kind })).filter(({ zone }) => zone === 'a')
+  expect(judgeLateHarm(history, ONE_FAULT, 30e9, true)).toMatchObject([
+    { verdict: 'false', summary: expect.stringContaining(`The ${kind}s were still down 20 s`) },
+  ])
 })

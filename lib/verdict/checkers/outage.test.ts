@@ -26,6 +26,7 @@ test.for<[string, Partial<OperationRecord>, boolean[]]>([
   ['a refused read has failed', { outcome: 'fail' }, [true]],
   ['a stale read of the primary has failed', { latest: true, coordinator: 'old' }, [true]],
   ['a refused read of the primary does not count', { latest: true, outcome: 'fail' }, []],
+  ['a read of the background load does not count', { background: true }, []],
   ['a pinned write does not count', { kind: 'insert', pinned: true }, []],
 ])('%s', ([, fields, failures]) => {
   const { reads, writes } = attemptsOf(

@@ -1,7 +1,8 @@
 import { expect, test } from 'vitest'
 import type { OperationRecord } from '../../base/model/operation.ts'
 import { checkDurability } from './durability.ts'
-import { withoutReusedReceipts } from './receipts.ts'
+import { alteredSentences } from './missed-receipts.ts'
+import { otherRowsIn, withoutReusedReceipts } from './receipts.ts'
 import { checkStaleness } from './staleness.ts'
 import { found, record } from './testing/records.ts'
 
@@ -171,3 +172,33 @@ test.for([`"${'x'.repeat(100)}"`, '{"at":{"$date":"2027"}}'])(
     expect(summary).toMatch(/^1 of 1 acknowledged writes was lost\. The first was acknowledged in/)
   },
 )
+
+test('a write whose receipt was given again is lost for that reason, though its row shows', () => {
+  const history = [X, write(5, 'y', '{"id":7}'), read(9, ['x', 'y'])]
+  expect(check(...history.map(withoutReusedReceipts(history))).evidence.details).toEqual([
+    expect.stringMatching(/^Receipt \{"id":7\}, .* was given to a later write too\.$/),
+  ])
+})
+
+test('the first lost write is the one that was acknowledged first', () => {
+  const { missed, summary } = check(write(2, 'y', '8'), X, read(9, [], ['x', 'y']))
+  expect(missed.map((one) => one.write.value)).toEqual(['x', 'y'])
+  expect(summary).toContain('The first has the receipt {"id":7}')
+})
+
+test("a lost write does not count as altered, even if another write's row is in its place", () => {
+  const { verdict, evidence, missed } = check(X, { ...read(5, [], ['x']), otherRows: [ROW] })
+  expect([verdict, evidence.altered, alteredSentences(missed)]).toEqual(['false', undefined, []])
+})
+
+test('the verdict counts the altered rows', () => {
+  const otherRows = ['x', 'y'].map((value) => ({ ...ROW, value, isAltered: true as const }))
+  expect(check(X, write(2, 'y', '8'), { ...read(5, ['x', 'y']), otherRows }).summary).toContain(
+    'rounded 2 writes, so that find did not return their receipts.',
+  )
+})
+
+test('the search for other rows does not sort a whole history', () => {
+  const other = Object.defineProperty(read(9, []), 'sentNs', { get: () => expect.unreachable() })
+  expect([...otherRowsIn([other, ALTERED]).keys()]).toEqual(['x'])
+})

@@ -31,6 +31,11 @@ test.for<[string, OperationRecord[], boolean]>([
   expect(setsOf([INSERT, ...reads])[0]?.reads.isReadAtEnd).toBe(isReadAtEnd)
 })
 
+test('only an unanswered last read counts as failed, even if an answered one came too early', () => {
+  const failed = read(30, [], { outcome: 'info', process: 'b' })
+  expect(setsOf([INSERT, read(5, []), failed])[0]?.reads.failedAtEnd).toEqual([failed])
+})
+
 test.for<[string, OperationRecord[], number | undefined]>([
   ['no read', [INSERT], undefined],
   ['a read before its insert', [INSERT, read(5, [])], undefined],

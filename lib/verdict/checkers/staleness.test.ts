@@ -206,3 +206,18 @@ test.for([
   const { verdict, measures } = checkFreshness(history, { ...NO_DOUBT, maxAgeMs: 1000, faultNs })
   expect([verdict, measures[0]?.phase]).toEqual(['false', phase])
 })
+
+test('a slight lag before the fault does not date the oldest read', () => {
+  const reads = [readSet([], 1e9, 1.1e9), readSet([], 8e9, 8.1e9), readSet(['a'], 20e9, 21e9)]
+  const options = { ...NO_DOUBT, maxAgeMs: 5000, faultNs: 2e9 }
+  const { verdict, measures } = checkFreshness([insert('a', 0, 10e6), ...reads], options)
+  expect([verdict, measures[0]?.phase]).toEqual(['false', undefined])
+})
+
+test('reads are not known to be fresh if a clock was never compared', () => {
+  const history = [insert('a', 0, 10e6), readSet([], 8e9, 8.1e9), readSet(['a'], 20e9, 21e9)]
+  expect(checkFreshness(history, { clockUncertaintyNs: Infinity, maxAgeMs: 1000 })).toMatchObject({
+    verdict: 'unknown',
+    summary: expect.stringContaining('never compared'),
+  })
+})
