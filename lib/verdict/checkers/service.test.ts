@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest'
 import { NO_RECORD } from '../../base/model/operation.ts'
+import type { Counted } from '../../base/model/rate.ts'
 import type { Phase } from './phases.ts'
 import { checkService, phasesOfClaim, type ServiceClaim } from './service.ts'
 import {
@@ -27,10 +28,10 @@ test.for([
   )
 })
 
-type Claim = Partial<ServiceClaim> & { phases?: readonly Phase[] }
+type Claim = Partial<ServiceClaim> & { phases?: readonly Phase[]; background?: Counted[] }
 
-function judge({ phases = ONE_FAULT, ...claim }: Claim, ...changes: Change[]) {
-  const clock = { clockUncertaintyNs: 0, phases }
+function judge({ phases = ONE_FAULT, background = [], ...claim }: Claim, ...changes: Change[]) {
+  const clock = { clockUncertaintyNs: 0, phases, load: { background, busy: [] } }
   return checkService(mixedLoad(...changes), { zones: ['a'], ...claim }, clock)
 }
 
@@ -232,6 +233,18 @@ test.for<Case>([
     [...ERRORS, where(11, 13, FAILS)],
     /^false: The writes .* most common errors: 8 × Refused\.$/,
   ],
+  [
+    'old data comes first if it is the main trouble',
+    { phase: 'during', maxOutageMs: 1000 },
+    [where(11, 15, { stale: true }, READS), where(16, 16.5, FAILS)],
+    /^false: 8 reads got old data/,
+  ],
+  [
+    'and last if errors are',
+    { phase: 'during', maxOutageMs: 1000 },
+    [where(11, 15, FAILS), where(16, 16.5, { stale: true }, READS)],
+    /^false: The writes .* 1 read got old data, which counts as downtime\.$/,
+  ],
   ['a phase has all figures', { ...LIMITED, phase: 'during' }, [], /^true: In a .* no downtime/],
   ['the whole time has no gaps', { ...LIMITED, maxP99Ms: 100 }, [], /^true: The writes .* The p99/],
 ])('the summary: %s', tellsOf)
@@ -259,3 +272,67 @@ test.for<[Claim, true | undefined, string[]]>([
   const phases = ONE_FAULT.with(2, phase('recovering', 20, 22, acts && { isStillActive: acts }))
   expect(phasesOfClaim(phases, claim).map(({ name }) => name)).toEqual(names)
 })
+
+/** A hundred writes of the background load in zone a, which fail unless `more` says otherwise. */
+const counted = (due: number, done: number, more: Partial<Counted> = {}): Counted[] => [
+  {
+    zone: 'a',
+    kind: 'insert',
+    dueNs: due * 1e9,
+    doneNs: done * 1e9,
+    outcome: 'info',
+    count: 100,
+    ...more,
+  },
+]
+const ALL = { minRatio: 1 }
+const P99 = { maxP99Ms: 100 }
+const IN_FLIGHT = { phases: TWO_FAULTS, background: counted(15.5, 16.1) }
+const STALL = where(11, 13, late)
+
+test.for<Case>([
+  ['its failures count', { ...ALL, background: counted(12, 13) }, [], /^false: 0 of the 100/],
+  [
+    'not those of another zone',
+    { ...ALL, background: counted(12, 13, { zone: 'b' }) },
+    [],
+    /^true/,
+  ],
+  ['nor writes, for reads', { ...ALL, of: 'reads', background: counted(12, 13) }, [], /^true/],
+  [
+    'its sets in doubt are no sample of the service',
+    ALL,
+    [where(11, 14, { ...FAILS, background: true })],
+    /^true/,
+  ],
+  ['a fault spoils no share before it', { ...ALL, ...IN_FLIGHT, phase: 'after' }, [], /^true/],
+  ['nor a latency', { ...P99, ...IN_FLIGHT, phase: 'after' }, [], /^true/],
+  ['not even the first', { ...P99, phase: 'before', background: counted(9.5, 15) }, [], /^true/],
+  ['what it hits counts for the whole time', { ...ALL, ...IN_FLIGHT }, [], /^false: 0 of the 100/],
+  ['also for its latency', { ...P99, ...IN_FLIGHT, fault: 1 }, [], /^false/],
+  [
+    'and is a share of the operations under that fault',
+    {
+      ...IN_FLIGHT,
+      minRatio: 0.9,
+      background: [...IN_FLIGHT.background, ...counted(17, 17.01, { outcome: 'ok', count: 900 })],
+    },
+    [],
+    /^true/,
+  ],
+  ['unless it was due before the claim', { ...ALL, background: counted(9.5, 15) }, [], /^true/],
+  [
+    'it waits while our client stands still',
+    { ...P99, background: counted(12, 14.1, { outcome: 'ok' }) },
+    [STALL],
+    /^unknown: Our clients in a stood still/,
+  ],
+  ['it fails before that', { ...P99, background: counted(10.2, 10.4) }, [STALL], /^false/],
+  ['it fails after that', { ...P99, background: counted(17, 18) }, [STALL], /^false/],
+  [
+    'it fails in another zone meanwhile',
+    { ...P99, zones: ['a', 'b'], background: counted(12, 14, { zone: 'b' }) },
+    [STALL],
+    /^false/,
+  ],
+])('the background load: %s', tellsOf)

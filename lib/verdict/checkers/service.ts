@@ -16,7 +16,7 @@ import { groupsIn, isOf, type OperationGroup } from './operation-groups.ts'
 import { SLOW_NS } from './outage.ts'
 import { judgeDowntime } from './phase-outages.ts'
 import { type Phase, type PhaseName, phasesToCheck } from './phases.ts'
-import { bottleneckIn, bottleneckText, starvedOperations, withoutBusyTime } from './starved.ts'
+import { bottleneckIn, bottleneckText, starvedIn, withoutBusyTime } from './starved.ts'
 import { badBeforeFault, BY_CHANCE, isSteadyAt, STEADY_NS } from './steady-service.ts'
 import { judgeLateHarm } from './late-harm.ts'
 
@@ -60,8 +60,7 @@ export function checkService(
   const load = history.filter(
     (one) => isOf(one, claim.of) && !one.background && (!one.pinned || isRefusal),
   )
-  const isQuiet = claim.phase === 'before' || claim.phase === 'after'
-  const records = isQuiet ? load.filter((one) => !isHitByNextFault(one, clock.phases)) : load
+  const records = withoutNextFault(load, claim, clock.phases)
   const own = records.filter(({ zone }) => claim.zones.includes(zone))
   const result = judgeRecords(records, claim, clock)
   const slowIsBad = isRefusal || result.verdict !== 'true'
@@ -76,17 +75,25 @@ export function checkService(
   }
   if (!isRefusal && result.verdict === 'false') {
     // All operations show when a client stood still, not only those of the claim.
-    const starved = starvedOperations(history.filter(({ zone }) => claim.zones.includes(zone)))
-    const punctual = records.filter((one) => !starved.has(one))
+    const inZones = history.filter(({ zone }) => claim.zones.includes(zone))
+    const isStarved = starvedIn(inZones)
     const facts = clock.load ?? NO_LOAD_FACTS
+    const punctual = judgeRecords(
+      records.filter((one) => !isStarved(one)),
+      claim,
+      {
+        ...clock,
+        load: { ...facts, background: facts.background.filter((one) => !isStarved(one)) },
+      },
+    )
     const bottleneck = bottleneckIn(facts.busy, { fromNs: 0, untilNs: Infinity })
     const relieved = (): Result =>
       judgeRecords(withoutBusyTime(records, facts), claim, {
         ...clock,
         load: { ...facts, background: withoutBusyTime(facts.background, facts) },
       })
-    if (judgeRecords(punctual, claim, clock).verdict !== 'false') {
-      const zones = listOf([...new Set([...starved].map(({ zone }) => zone))])
+    if (punctual.verdict !== 'false') {
+      const zones = listOf([...new Set(inZones.filter(isStarved).map(({ zone }) => zone))])
       doubts.push(
         `Our clients in ${zones} stood still, and the limits were broken only then. The machine was probably short of CPU.`,
       )
@@ -149,10 +156,9 @@ function judgeRecords(
   const background = (clock.load?.background ?? []).filter(
     (one) => zones.includes(one.zone) && isOf(one, of),
   )
+  const timed = withoutNextFault(background, claim, clock.phases)
   const latency =
-    maxP99Ms < Infinity
-      ? [judgeLatency([...own, ...background], covered, clock.phases, maxP99Ms)]
-      : []
+    maxP99Ms < Infinity ? [judgeLatency([...own, ...timed], covered, clock.phases, maxP99Ms)] : []
   // If all operations break a limit, those of one group need not be named again.
   const limits = together.verdict === 'false' ? [together] : [together, ...alone.filter(isNotTrue)]
   // A claim with a share says itself how many operations may fail.
@@ -163,7 +169,12 @@ function judgeRecords(
     mustLast && covers(phases, claim, gaveUpNs)
       ? judgeLateHarm(own, phases, gaveUpNs, limitsTime)
       : []
-  const counted = background.filter((one) => !isHitByNextFault(one, clock.phases))
+  // Operations that were counted together may reach far into the fault, so they are a share of its phase.
+  const counted = background.flatMap((one) => {
+    const fault = nextFaultThatHit(one, phases)
+    if (!fault) return one
+    return covers(phases, claim, one.dueNs) ? { ...one, dueNs: fault.fromNs } : []
+  })
   const shares = judgeBackgroundShares(counted, claim, covered, phases)
   const parts = [...late, ...limits, ...shares, ...downtime, ...latency]
   const doubts =
@@ -298,12 +309,22 @@ function endsSteadily(
   return endsNs.some((endNs) => isSteadyAt(records, { fromNs: startNs, untilNs: endNs }))
 }
 
-/** Whether it was running, and not slow yet, when a fault began. Its outcome says nothing of the time before. */
-function isHitByNextFault(
+/** A claim about a quiet time leaves out the operations that the next fault has hit. */
+function withoutNextFault<One extends Pick<OperationRecord, 'dueNs' | 'doneNs'>>(
+  operations: readonly One[],
+  { phase }: ServiceClaim,
+  phases: readonly Phase[],
+): readonly One[] {
+  const isQuiet = phase === 'before' || phase === 'after'
+  return isQuiet ? operations.filter((one) => !nextFaultThatHit(one, phases)) : operations
+}
+
+/** The fault that began while it was running, and not slow yet. Its outcome says nothing of the time before. */
+function nextFaultThatHit(
   { dueNs, doneNs }: Pick<OperationRecord, 'dueNs' | 'doneNs'>,
   phases: readonly Phase[],
-): boolean {
-  return phases.some(
+): Phase | undefined {
+  return phases.find(
     ({ name, fromNs }) =>
       name === 'during' && dueNs < fromNs && fromNs <= doneNs && fromNs - dueNs <= SLOW_NS,
   )

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest'
 import { checkService } from './service.ts'
+import { bottleneckIn, withoutBusyTime } from './starved.ts'
 import { load, PHASES, SECOND, timedOut } from './testing/steady-load.ts'
 
 /** The client stands still from 12 to 17 s. The operation that was running times out. */
@@ -30,3 +31,25 @@ test('a starved client excuses no outage that lasts beyond its stall', () => {
   const both = (at: number) => stalled(at) ?? refused(10, 20)(at)
   expect(judge(load('a', both), load('b')).verdict).toBe('false')
 })
+
+test.for([
+  ['a service that has stopped', 30, 60],
+  ['a service that still answers', 15, 0],
+] as const)('a busy machine at a stated rate, and %s', ([, until, failures]) => {
+  const busy = [{ of: 'host', fromNs: 0, untilNs: 31 * SECOND } as const]
+  const left = withoutBusyTime(load('a', refused(0, until)), { busy, statedRate: 900 })
+  expect(left.filter(({ outcome }) => outcome !== 'ok')).toHaveLength(failures)
+})
+
+test.for([
+  [0, 10, undefined],
+  [5, 11, 'host'],
+  [19, 25, 'host'],
+  [20, 30, undefined],
+] as const)(
+  'a machine that is busy from %i to %i s limits the time from 10 to 20 s: %s',
+  ([from, until, limit]) => {
+    const busy = [{ of: 'host', fromNs: from * SECOND, untilNs: until * SECOND } as const]
+    expect(bottleneckIn(busy, { fromNs: 10 * SECOND, untilNs: 20 * SECOND })).toBe(limit)
+  },
+)

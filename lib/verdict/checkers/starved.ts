@@ -9,15 +9,13 @@ export function wasSentLate({ dueNs, sentNs }: OperationRecord): boolean {
   return sentNs - dueNs > LATE_NS
 }
 
-/** The operations that were due or running while their own client stood still. */
-export function starvedOperations(history: readonly OperationRecord[]): Set<OperationRecord> {
-  const starved = [...Map.groupBy(history, ({ zone }) => zone).values()].flatMap((ofZone) => {
-    const late = ofZone.filter(wasSentLate)
-    return ofZone.filter(({ dueNs, doneNs }) =>
-      late.some((stall) => dueNs <= stall.sentNs && doneNs >= stall.dueNs),
-    )
-  })
-  return new Set(starved)
+/** Makes a test whether an operation was due or running while its own client stood still, by this history. */
+export function starvedIn(
+  history: readonly OperationRecord[],
+): (one: Pick<OperationRecord, 'zone' | 'dueNs' | 'doneNs'>) => boolean {
+  const late = Map.groupBy(history.filter(wasSentLate), ({ zone }) => zone)
+  return ({ zone, dueNs, doneNs }) =>
+    (late.get(zone) ?? []).some((stall) => dueNs <= stall.sentNs && doneNs >= stall.dueNs)
 }
 
 type Timed = Pick<OperationRecord, 'outcome' | 'dueNs' | 'doneNs'>
