@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest'
 import { record } from '../checkers/testing/records.ts'
+import type { CarriedLoad } from '../../base/model/carried-load.ts'
 import { InconclusiveError, MissedGoalError } from '../../base/model/errors.ts'
 import type { FaultNumbers, ZoneService } from '../../base/model/fault-numbers.ts'
 import type { Evidence } from '../../base/model/scenario.ts'
@@ -301,4 +302,21 @@ test('a loss that nobody has counted after the writes never meets its goal', () 
     'true',
     undefined,
   ])
+})
+
+const carried = (figures: Partial<CarriedLoad>): Partial<FaultNumbers> => ({
+  load: { zones: ['b', 'c'], forZones: [], offeredPerSecond: 60, servedPerSecond: 60, ...figures },
+})
+const P99 = { p99Ms: 100 }
+
+test.for<[string, Parameters<typeof judge>[0], Partial<FaultNumbers>, string | undefined]>([
+  ['a latency within the goal', P99, carried({ p99Ms: 80 }), 'true'],
+  ['a latency above the goal', P99, carried({ p99Ms: 120 }), 'false'],
+  ['a fault that was too short to show the latency', P99, {}, 'unknown'],
+  ['a fault without clients', P99, { zones: [] }, undefined],
+  ['a stated rate that is carried', {}, carried({ statedRate: 60, lateShare: 0 }), 'true'],
+  ['a stated rate that is not', {}, carried({ statedRate: 60, lateShare: 0.02 }), 'false'],
+  ['a stated rate, and a heal that came too soon', {}, carried({ statedRate: 60 }), 'unknown'],
+])('the verdict on %s', ([, goals, given, verdict]) => {
+  expect(judge(goals, [{ ...fault, ...given }])?.verdict).toBe(verdict)
 })

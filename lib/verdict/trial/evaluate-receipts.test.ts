@@ -1,9 +1,10 @@
 import { expect, test } from 'vitest'
-import { type Given, judge } from './testing/small-trial.ts'
+import { missedInTrial } from './evaluate-data.ts'
+import { factsOf, type Given, judge } from './testing/small-trial.ts'
 
 /** Nobody learns of zone a's writes from second 8 until the heal. */
 const knows: Given['knows'] = (write, read) => write.zone !== 'a' || write.at < 8 || read.at > 100
-const stops: Given['change'] = ({ zone, at }) =>
+const stops: NonNullable<Given['change']> = ({ zone, at }) =>
   zone === 'a' && at >= 10 && at < 100 && { outcome: 'fail' }
 
 test.for<[string, Given, boolean | null, string[]]>([
@@ -21,6 +22,12 @@ test.for<[string, Given, boolean | null, string[]]>([
     ['lost-writes'],
   ],
   ['a zone that is cut off goes on writing', {}, null, ['unread-writes']],
+  [
+    'only its background load goes on, which nobody looks for until the end',
+    { change: (one) => stops(one) && { background: true } },
+    true,
+    [],
+  ],
   [
     'all that such a zone wrote is known to be lost, within the goal',
     { shows: ({ zone, at }) => zone !== 'a' || at < 8 || at >= 100, plan: { rpoMs: 100_000 } },
@@ -43,10 +50,26 @@ test('a trial names its first lost receipts', () => {
   expect(problems[0]).toMatch(/^6 of .* The receipts begin with "a4", "b4", and "c4"\.$/)
 })
 
+test('a trial quotes no receipt that is too long for a sentence', () => {
+  const change: Given['change'] = ({ at }) => at === 4 && { receipt: `"${'x'.repeat(200)}"` }
+  const { problems } = judge({ knows, change, shows: ({ at }) => at !== 4 })
+  expect(problems[0]).toMatch(/^3 of \d+ acknowledged writes were lost\.$/)
+})
+
+test('the list of lost receipts has those that return only with the zone, and those lost later', () => {
+  const shows: Given['shows'] = ({ zone, at }, read) =>
+    zone !== 'b' || (at !== 150 && (at !== 4 || read.at > 100))
+  const missed = missedInTrial(factsOf({ knows, change: stops, shows }))
+  expect(missed).toMatchObject([
+    { write: { receipt: '"b4"' }, isLost: true },
+    { write: { receipt: '"b150"' }, isLost: true },
+  ])
+})
+
 test('a trial with an altered row is unknown', () => {
   const differences = [{ field: 'holder', given: '"Ada "', stored: '"Ada"' }]
   const otherRows = [{ value: 'b4', row: '', differences, isAltered: true as const }]
-  const change: Given['change'] = (one) => (one.at === 202 ? { otherRows } : stops?.(one) || false)
+  const change: Given['change'] = (one) => (one.at === 202 ? { otherRows } : stops(one))
   expect(judge({ knows, change })).toMatchObject({
     survived: null,
     problemKinds: ['altered-writes'],
@@ -54,9 +77,11 @@ test('a trial with an altered row is unknown', () => {
   })
 })
 
-test('a trial tells why its last reads failed', () => {
+test('a trial tells why its last reads failed, without the errors of the outage', () => {
   const change: Given['change'] = (one) =>
-    one.at === 202 ? { outcome: 'info', error: 'no such order' } : stops?.(one) || false
+    one.at === 202
+      ? { outcome: 'info', error: 'no such order' }
+      : stops(one) && { outcome: 'fail', error: 'refused' }
   expect(judge({ knows, change }).problems).toEqual([
     "Not all writes could be looked for after the heal. The clients' most common errors: 3 × no such order.",
   ])

@@ -1,6 +1,8 @@
 import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { record as operation } from '../checkers/testing/records.ts'
+import type { CatchUp } from '../../base/model/catch-up.ts'
+import type { FilledRows } from '../../base/model/fill.ts'
 import { NO_RECORD, type OperationRecord } from '../../base/model/operation.ts'
 import type { Risk } from '../../base/model/risk.ts'
 import { runTrial, type TrialWorld } from '../../runner/scenario/zone-test/run-trial.ts'
@@ -160,6 +162,41 @@ describe('the result', () => {
       ...unavailable,
     ])
   })
+})
+
+describe('the lost server', () => {
+  test.for<[CatchUp['state'], number, TrialPlan['catchUp'], boolean | null, string[]]>([
+    ['caught-up', 20_000, { goalMs: 30_000 }, true, []],
+    ['caught-up', 40_000, { goalMs: 30_000 }, false, ['not-caught-up']],
+    ['falling-behind', 20_000, {}, false, ['not-caught-up']],
+    ['behind', 20_000, {}, null, ['still-behind']],
+    ['unknown', 0, { goalMs: 30_000 }, null, ['still-behind']],
+    ['behind', 20_000, undefined, true, []],
+  ])('that is %s after %i ms, with the limit %j, gives %s', ([state, ms, limit, ...wanted]) => {
+    const catchUp = { state, pod: 'db-0', ms }
+    const plan = { ...PLAN, ...(limit && { catchUp: limit }) }
+    const row = rowOf({ ...withCourse({ catchUp }), plan })
+    expect([row.survived, row.problemKinds, row.catchUp]).toEqual([...wanted, catchUp])
+  })
+
+  test('fails the trial if a probe keeps killing it, and the result has the fix', () => {
+    const probeKill = { id: 'probe-kills-recovery', reason: 'It got 30 s.', fix: 'Allow more.' }
+    expect(rowOf(withCourse({ notRejoined: 'db-0 is not Ready.', probeKill }))).toMatchObject({
+      survived: false,
+      problems: [expect.stringContaining('because a probe killed it')],
+      causes: [probeKill],
+    })
+  })
+})
+
+test.for<[string, Partial<FilledRows>, boolean | null, string[]]>([
+  ['are all there', {}, true, []],
+  ['lack one, whatever rpo allows', { lost: 1 }, false, ['lost-filled-rows']],
+  ['could not all be read', { checked: 512, problem: 'No answer.' }, null, ['unread-writes']],
+])('the verdict if the filled rows %s', ([, given, survived, problemKinds]) => {
+  const filled = { count: 1024, checked: 1024, lost: 0, ...given }
+  const plan = { ...PLAN, rpoMs: 3_600_000 }
+  expect(rowOf({ ...GOOD, plan, filled })).toMatchObject({ survived, problemKinds })
 })
 
 test('a record is plain data', () => {

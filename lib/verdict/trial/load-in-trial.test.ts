@@ -70,3 +70,37 @@ test('a few busy seconds are no excuse if service is still down at the limit', (
     'over-limit',
   ])
 })
+
+test.for<[string, Given]>([
+  [
+    'is within the limit without the busy time',
+    { plan: { limitMs: 45_000 }, load: { ...stated, busy: busy(10, 30) } },
+  ],
+  [
+    'lasts until the heal, as the busy time does',
+    {
+      course: { dark: { fromNs: 10 * S, untilNs: 44 * S, steadyNs: 20 * S } },
+      load: { ...stated, busy: busy(10, 50) },
+    },
+  ],
+])('the lab is named, and the database is not blamed, for downtime that %s', ([, given]) => {
+  expect(judge({ change: timeouts, ...given })).toMatchObject({
+    survived: null,
+    problems: expect.arrayContaining([
+      expect.stringMatching(/^Writes .* only while the lab's machine had no CPU time/),
+    ]),
+  })
+})
+
+test('the result has the offered rate and the latency', () => {
+  const { load } = judge({ load: { ...stated, background: counted('ok', 80) } })
+  expect(load).toMatchObject({ statedRate: 900, p99Ms: 80 })
+})
+
+test('a trial claims no loss of 0 while some background writes are not judged', () => {
+  expect(judge({ background: { kept: 5, unjudged: 1 } }).loss).toBeUndefined()
+})
+
+test("the goal p99 leaves no doubt about clients whose load is not measured, such as an application's", () => {
+  expect(judge({ plan: { p99Ms: 50 } }).survived).toBe(true)
+})

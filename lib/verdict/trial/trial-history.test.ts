@@ -1,4 +1,4 @@
-import { expect, test } from 'vitest'
+import { describe, expect, test } from 'vitest'
 import { found, record } from '../checkers/testing/records.ts'
 import { NO_RECORD, type OperationRecord } from '../../base/model/operation.ts'
 import { TrialHistory } from './trial-history.ts'
@@ -78,4 +78,34 @@ test('only a last read of the latest state shows that an unacknowledged write ha
   expect(vanished(last, [last])).toEqual([])
   expect(vanished(read(9, latest))).toEqual([])
   expect(vanished(read(10, { found: [] }))).toEqual([])
+})
+
+describe('the background load', () => {
+  const background = { background: true }
+  const window = { fromNs: 0, untilNs: 60e9, steadyNs: 5e9 }
+
+  test('says nothing about the service, even if it fails, is late or leaves no record', () => {
+    const logged = Array.from({ length: 60 }, (_, at) => read(at * 1e9))
+    const inDoubt = logged.flatMap(({ dueNs }) => [
+      read(dueNs, { ...background, outcome: 'fail', sentNs: dueNs + 1e9, doneNs: dueNs + 2e9 }),
+      read(dueNs, { ...background, outcome: 'info', error: NO_RECORD }),
+    ])
+    const history = new TrialHistory([...logged, ...inDoubt], false, true)
+
+    expect(history.service(['a'], window)).toEqual(
+      new TrialHistory(logged, false, true).service(['a'], window),
+    )
+    expect([history.starved(['a'], window), history.unrecordedSince(0)]).toEqual([[], []])
+  })
+
+  test('need not read every set during the fault, but must at the end', () => {
+    const [sampled, unread] = ['sampled', 'unread'].map((key) =>
+      read(0, { ...background, kind: 'insert', key, value: key }),
+    )
+    const reads = [30e9, 70e9].map((ns) => read(ns, { ...background, key: 'sampled', found: [] }))
+    const history = new TrialHistory([sampled!, unread!, ...reads], false, true)
+
+    expect(history.missing(['a'], window)).toMatchObject({ missing: [sampled], unreadSets: 0 })
+    expect(history.missingAtEnd(['a'], 60e9)).toMatchObject({ missing: [sampled], unreadSets: 1 })
+  })
 })

@@ -150,3 +150,20 @@ test('no pod moves early with the timers of EKS, or out of a sick zone', () => {
   expect(podsMovedEarly(planTrial('a', {}, setting), outageFacts({ pods }), ['a1'])).toEqual([])
   expect(podsMovedEarly(sick, outageFacts({ target: short, pods }), ['a1'])).toEqual([])
 })
+
+test('a trial gets the goals for the latency and for the returning server', () => {
+  const runOptions = { goals: { p99Ms: 100 }, catchUp: { goalMs: 300_000 } }
+  expect(planTrial('a', {}, { ...setting, runOptions })).toMatchObject({
+    p99Ms: 100,
+    catchUp: { goalMs: 300_000 },
+  })
+})
+
+test.for([
+  [{ rate: 3000 }, 60_000],
+  [{ rate: 3000, holdMs: 5000 }, 60_000],
+  [{ rate: 3000, holdMs: 90_000 }, 90_000],
+  [{ holdMs: 5000 }, 5000],
+] as const)('a fault at a stated rate lasts at least 60 s: %j', ([runOptions, holdMs]) => {
+  expect(planTrial('a', {}, { ...setting, runOptions }).holdMs).toBe(holdMs)
+})

@@ -40,6 +40,11 @@ export interface Given extends Pick<ClientsFacts, 'load' | 'background'> {
 }
 
 export function judge(given: Given = {}): ClientsVerdict['row'] & { verdict: ClientsVerdict } {
+  const verdict = evaluateClients(factsOf(given))
+  return { ...verdict.row, verdict }
+}
+
+export function factsOf(given: Given): ClientsFacts {
   const { change, shows, knows, readsMayLag = true, clockUncertaintyNs = 0, doubts = [] } = given
   const records: OperationRecord[] = []
   const written: Operation[] = []
@@ -62,7 +67,7 @@ export function judge(given: Given = {}): ClientsVerdict['row'] & { verdict: Cli
       ...change?.(operation),
     })
     if (knows && sent.outcome === 'ok') {
-      if (what === 'write') sent.receipt = `"${idOf(operation)}"`
+      if (what === 'write') sent.receipt ??= `"${idOf(operation)}"`
       else sent.missed = sought.filter((write) => !isShown(write)).map(idOf)
     }
     records.push(sent)
@@ -101,7 +106,7 @@ export function judge(given: Given = {}): ClientsVerdict['row'] & { verdict: Cli
     ...given.course,
   }
   const history = new TrialHistory(records, readsMayLag, plan.hasOneWriter)
-  const verdict = evaluateClients({
+  return {
     plan,
     course,
     history,
@@ -112,6 +117,5 @@ export function judge(given: Given = {}): ClientsVerdict['row'] & { verdict: Cli
     onlyReads: given.onlyReads ?? false,
     problems: given.problems ?? [],
     doubts: doubts.map((text) => ({ kind: 'review', text })),
-  })
-  return { ...verdict.row, verdict }
+  }
 }
