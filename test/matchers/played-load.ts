@@ -29,6 +29,10 @@ export interface Model {
   readonly lags?: true
   readonly losesWrites?: true
   readonly earlierWrites?: Clients['earlierWrites']
+  /** Set if the clients' ten operations a second are a stated rate. */
+  readonly isRateStated?: true
+  /** Default: the database's clients. */
+  readonly subject?: Clients['subject']
 }
 
 /** Clients that send five operations a second from each of two zones. */
@@ -38,7 +42,9 @@ class PlayedClients {
   readonly startedAtMs
   readonly clockUncertaintyNs = 0
   readonly readsMayLag = true
-  readonly loadFacts = NO_LOAD_FACTS
+  readonly loadFacts
+  readonly subject
+  readonly dataName
   readonly checks: ClientsExpectations
   readonly earlierWrites
   records: OperationRecord[] = []
@@ -53,6 +59,9 @@ class PlayedClients {
     this.#stage = stage
     this.#model = model
     this.earlierWrites = model.earlierWrites
+    this.loadFacts = { ...NO_LOAD_FACTS, ...(model.isRateStated && { statedRate: 10 }) }
+    this.subject = model.subject ?? 'clients'
+    this.dataName = this.subject === 'clients' ? 'zonefall' : undefined
     this.#durationNs = durationSeconds * 1e9
     this.context = stage.context
     this.startedAtMs = stage.timeline.nowMs()

@@ -16,6 +16,12 @@ const earlier = (lost: number, unread = 0): Case => ({
 })
 const EARLIER = /^fail 3 of 900 acknowledged writes of earlier loads were lost/
 const measured: NonNullable<Case['judge']> = (it) => it.toHaveTheirLossMeasured()
+const slowAtRate: Case = {
+  body: limited,
+  isRateStated: true,
+  waitSeconds: 60,
+  isDown: (age) => age < 33,
+}
 const RPO = { goals: { rpoMs: 60_000 } }
 const sickAfter = (after: number) => async (stage: Stage) =>
   void seconds(after).then(() => (stage.problems = ['A replica has stopped.']))
@@ -143,6 +149,16 @@ test.for<[string, Case, RegExp]>([
     'a hold that the cluster forbids',
     { body: limited, holdSeconds: 50 },
     /^unknown .*held for 50.* because a pod would be evicted/,
+  ],
+  [
+    'a hold that the cluster forbids, after a slow failover at a stated rate',
+    { ...slowAtRate, holdSeconds: 50 },
+    /^unknown .*could not be held/,
+  ],
+  [
+    'a hold that the cluster allows, after such a failover',
+    { ...slowAtRate, holdSeconds: 20 },
+    /^pass/,
   ],
   ['a loss', loss, LOSS],
   ['a measured loss', { ...loss, judge: (it) => it.toHaveTheirLossMeasured() }, /^pass/],

@@ -42,6 +42,17 @@ test.for<[string, Case, (number | undefined)[]]>([
   ['for --hold', { run: { holdMs: 15_000 } }, [15]],
   ['for the longer of both', { holdSeconds: 10, run: { holdMs: 25_000 } }, [25]],
   ['until service is steady', { holdSeconds: 0, isDown: (age) => age < 8 }, [13]],
+  [
+    'for 15 s of steady service at a stated rate',
+    { isRateStated: true, holdSeconds: 0, isDown: (age) => age < 8 },
+    [28],
+  ],
+  ['for its whole time at a stated rate', { isRateStated: true }, [60]],
+  [
+    'no longer for a stated rate if service stays down',
+    { isRateStated: true, holdSeconds: 10, isDown: () => true, judge: durable },
+    [20],
+  ],
   ['until it is steady again', { holdSeconds: 20, isDown: (age) => age > 15 && age < 25 }, [30]],
   [
     'through an expected outage',
@@ -261,4 +272,13 @@ test.for(['cordon-zone', 'delete-pod'] as const)(
 test('a pause whose pod is gone is not held, but the clients go on', async () => {
   const { told, lasted, ranFor } = await playLoad({ body: pauseAndLose, judge: durable })
   expect([told, lasted, ranFor]).toEqual(['pass', [5], 60])
+})
+
+test('a hold that the cluster allows is not called too short because its fault took time to act', async () => {
+  const observe = () => seconds(10).then(() => ({ text: '', data: {} }))
+  const { evidence } = await playLoad({
+    holdSeconds: 40,
+    body: (on) => on.inject('zone-outage', 'a', { limitSeconds: 70, observe }),
+  })
+  expect(evidence.map(({ check }) => check)).toEqual(['clients are served throughout'])
 })

@@ -89,7 +89,7 @@ export async function hold(
   const { timeline } = clients.context.run
   const fromMs = timeline.nowMs()
   const wasSteady = await steadyUnderFaults(clients, patience)
-  const endMs = allowedEndMs(clients, wasSteady ? withTimeToMeasure(clients, time) : time)
+  const endMs = allowedEndMs(clients, time, wasSteady ? timeToMeasureMs(clients) : 0)
   const text = `watch the clients until ${formatDuration(endMs - lastSeenMs(clients))} after the fault took effect`
   const hasHadItsWait = !wasSteady && timeline.nowMs() >= endMs
   const waitedMs = Math.max(0, endMs - timeline.nowMs())
@@ -102,28 +102,28 @@ export async function hold(
 }
 
 /** A stated rate is judged by the last seconds of the fault, which must lie after the failover. */
-function withTimeToMeasure(clients: CheckedClients, time: HoldTime): HoldTime {
-  const ms = clients.context.run.timeline.nowMs() + TELLING_NS / 1e6 - lastSeenMs(clients)
-  return clients.loadFacts?.statedRate === undefined || ms <= time.ms
-    ? time
-    : { ms, isGiven: false }
+function timeToMeasureMs(clients: CheckedClients): number {
+  if (clients.loadFacts?.statedRate === undefined) return 0
+  return clients.context.run.timeline.nowMs() + TELLING_NS / 1e6 - lastSeenMs(clients)
 }
 
 /** Shortens a hold that would outlast the limit of a fault. A scenario that has asked for more is unknown. */
-function allowedEndMs(clients: CheckedClients, { ms, isGiven }: HoldTime): number {
+function allowedEndMs(clients: CheckedClients, time: HoldTime, leastMs: number): number {
   const { run, control } = clients.context
+  const ms = Math.max(time.ms, leastMs)
   const wantedMs = lastSeenMs(clients) + ms
   const [limit] = limitsOf(clients).filter(({ holdUntilMs }) => holdUntilMs < wantedMs)
   if (!limit) return wantedMs
   const { holdUntilMs, why, todo = '' } = limit
   // The plan has allowed this time, which it counts from the injection.
-  if (holdUntilMs >= lastBeganMs(clients) + ms) return holdUntilMs
+  const isAllowed = (lengthMs: number): boolean => holdUntilMs >= lastBeganMs(clients) + lengthMs
+  if (isAllowed(ms)) return holdUntilMs
   const summary =
     `The fault could not be held for ${formatDuration(ms)}, because ${why}. ${todo}`.trim()
   run.timeline.emit({ kind: STORY, text: summary })
   control.evidence({
     check: 'the length of the hold',
-    verdict: isGiven ? 'unknown' : 'true',
+    verdict: time.isGiven && !isAllowed(time.ms) ? 'unknown' : 'true',
     summary,
   })
   return holdUntilMs

@@ -60,9 +60,7 @@ function refuseLateHarm(clients: CheckedClients, notes: LoadNotes): void {
   const results = GROUPS.flatMap((group) => {
     const own = judged.filter(({ of = group }) => of === group)
     const zones = spared.filter((zone) => !own.some((claim) => claim.zones.includes(zone)))
-    const load = records.filter(
-      (one) => zones.includes(one.zone) && isOf(one, group) && !one.background,
-    )
+    const load = records.filter((one) => zones.includes(one.zone) && isOf(one, group))
     if (judgeLateHarm(load, phases, gaveUpNs, false).length === 0) return []
     // This tells the database's harm from that of a lost or starved client.
     return checkService(

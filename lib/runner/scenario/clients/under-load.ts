@@ -86,7 +86,10 @@ class Load {
     const outer = faultState.loggedIds
     using restore = new DisposableStack()
     restore.defer(() => (faultState.loggedIds = outer))
+    const limit = demandsOf(run.options, state.file).catchUp
     if (clients.subject === 'clients') faultState.loggedIds = () => loggedIdsOf(clients)
+    // An application's clients know no ids. Without this, nobody would watch the servers return.
+    else if (limit) faultState.loggedIds ??= () => undefined
     await untilCarried(clients)
     await clients.untilSteady({ timeoutSeconds: notes.waitMs / 1000 })
     this.#faults = await this.#faultsOf(body)
@@ -99,7 +102,7 @@ class Load {
     if (wrong.length > 0)
       conclude(control, 'database is healthy', AvailabilityError, { wrong, summary: '' })
     for (const catchUp of this.#catchUps) {
-      const found = judgeCatchUp(catchUp, demandsOf(run.options, state.file).catchUp)
+      const found = judgeCatchUp(catchUp, limit)
       if (found.wrong.length + found.unknown.length > 0)
         conclude(control, 'servers catch up', AvailabilityError, { ...found, summary: '' })
     }
