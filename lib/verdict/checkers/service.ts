@@ -86,7 +86,6 @@ export function checkService(
         load: { ...facts, background: facts.background.filter((one) => !isStarved(one)) },
       },
     )
-    const bottleneck = bottleneckIn(facts.busy, { fromNs: 0, untilNs: Infinity })
     const relieved = (): Result =>
       judgeRecords(withoutBusyTime(records, facts), claim, {
         ...clock,
@@ -97,7 +96,9 @@ export function checkService(
       doubts.push(
         `Our clients in ${zones} stood still, and the limits were broken only then. The machine was probably short of CPU.`,
       )
-    } else if (bottleneck && relieved().verdict !== 'false') {
+    } else if (relieved().verdict !== 'false') {
+      // Only a busy time can have changed the verdict.
+      const bottleneck = bottleneckIn(facts.busy, { fromNs: -Infinity, untilNs: Infinity })!
       doubts.push(`The limits were broken only while ${bottleneckText(bottleneck)}`, result.summary)
     }
   }
