@@ -123,8 +123,16 @@ export async function describePlan(planned: RunPlan, prices: Prices): Promise<Pl
     return await describeOn(preview, { ...planned, selected: fitting }, prices)
   } catch (error) {
     if (!preview?.refusals.length) throw error
-    // What lacks here, such as rights or the consent, may be the error's cause. A run names it first too.
-    throw asError(preview.refusals, preview.description)
+    const refused = asError(preview.refusals, preview.description)
+    // Missing rights or credentials break the plan too, and the refusal says how to get them.
+    if (!(error instanceof PreflightError)) throw refused
+    // A refusal, such as that of a missing consent, may be the cause.
+    const hints = [`Mend this first: ${refused.message}`, refused.hint, error.hint]
+    throw new PreflightError(error.message, {
+      hint: hints.filter(Boolean).join('\n  '),
+      evidence: error.evidence,
+      cause: error,
+    })
   }
 }
 
