@@ -130,7 +130,7 @@ export async function describePlan(planned: RunPlan, prices: Prices): Promise<Pl
     const hints = [`Mend this first: ${refused.message}`, refused.hint, error.hint]
     throw new PreflightError(error.message, {
       hint: hints.filter(Boolean).join('\n  '),
-      evidence: error.evidence,
+      ...(error.evidence && { evidence: error.evidence }),
       cause: error,
     })
   }
