@@ -44,6 +44,8 @@ interface Clock {
   readonly load?: LoadFacts | undefined
 }
 
+type Excusable = Pick<OperationRecord, 'zone' | 'outcome' | 'dueNs' | 'doneNs'>
+
 type Result = Judgement<AvailabilityEvidence>
 
 /**
@@ -78,25 +80,16 @@ export function checkService(
     const inZones = history.filter(({ zone }) => claim.zones.includes(zone))
     const isStarved = starvedIn(inZones)
     const facts = clock.load ?? NO_LOAD_FACTS
-    const punctual = judgeRecords(
-      records.filter((one) => !isStarved(one)),
-      claim,
-      {
-        ...clock,
-        load: { ...facts, background: facts.background.filter((one) => !isStarved(one)) },
-      },
-    )
-    const relieved = (): Result =>
-      judgeRecords(withoutBusyTime(records, facts), claim, {
-        ...clock,
-        load: { ...facts, background: withoutBusyTime(facts.background, facts) },
-      })
-    if (punctual.verdict !== 'false') {
+    const failsAfter = (excuse: <One extends Excusable>(all: readonly One[]) => One[]): boolean => {
+      const excused = { ...facts, background: excuse(facts.background) }
+      return judgeRecords(excuse(records), claim, { ...clock, load: excused }).verdict === 'false'
+    }
+    if (!failsAfter((all) => all.filter((one) => !isStarved(one)))) {
       const zones = listOf([...new Set(inZones.filter(isStarved).map(({ zone }) => zone))])
       doubts.push(
         `Our clients in ${zones} stood still, and the limits were broken only then. The machine was probably short of CPU.`,
       )
-    } else if (relieved().verdict !== 'false') {
+    } else if (!failsAfter((all) => withoutBusyTime(all, facts))) {
       // Only a busy time can have changed the verdict.
       const bottleneck = bottleneckIn(facts.busy, { fromNs: -Infinity, untilNs: Infinity })!
       doubts.push(`The limits were broken only while ${bottleneckText(bottleneck)}`, result.summary)
