@@ -81,6 +81,16 @@ test.for<[string, Fault[], Some, string]>([
     [30, 40],
     'false',
   ],
+  [
+    'errors from just before the fault, most of which may follow it',
+    [SEEN_LATE],
+    [90, 9.5],
+    'unknown',
+  ],
+  ['too few errors from just before the fault to matter', [SEEN_LATE], [41, 9.5], 'true'],
+  ['one more error from just before the fault', [SEEN_LATE], [42, 9.5], 'unknown'],
+  ['errors from a whole second before the fault', [SEEN_LATE], [90, 9], 'true'],
+  ['errors from just before the fault was seen to act', [SEEN_LATE], [30, 29.5], 'unknown'],
   // They are counted by the second, so most of them may have been due after the heal.
   ['errors in the second of an early heal', [[10, 10, 11.1]], [50, 11], 'true'],
 ])('a claim that 99 percent succeed, with %s in the background', ([, faults, some, verdict]) => {
