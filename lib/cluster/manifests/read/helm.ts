@@ -23,6 +23,23 @@ export interface HelmOptions {
   readonly kinds?: readonly { readonly apiVersion: string; readonly kind: string }[]
 }
 
+/**
+ * Kinds that every cluster has. Without a cluster, helm tells a chart only of API versions, so one that asks for
+ * `policy/v1/PodDisruptionBudget` would leave out its budget.
+ */
+const BUILT_IN = Object.entries({
+  v1: ['ConfigMap', 'PersistentVolumeClaim', 'Pod', 'Secret', 'Service', 'ServiceAccount'],
+  'apps/v1': ['DaemonSet', 'Deployment', 'ReplicaSet', 'StatefulSet'],
+  'autoscaling/v2': ['HorizontalPodAutoscaler'],
+  'batch/v1': ['CronJob', 'Job'],
+  'discovery.k8s.io/v1': ['EndpointSlice'],
+  'networking.k8s.io/v1': ['Ingress', 'IngressClass', 'NetworkPolicy'],
+  'policy/v1': ['PodDisruptionBudget'],
+  'rbac.authorization.k8s.io/v1': ['ClusterRole', 'ClusterRoleBinding', 'Role', 'RoleBinding'],
+  'scheduling.k8s.io/v1': ['PriorityClass'],
+  'storage.k8s.io/v1': ['StorageClass'],
+}).flatMap(([apiVersion, kinds]) => kinds.map((kind) => ({ apiVersion, kind })))
+
 /** The lab stands in for these. */
 const OF_CERT_MANAGER = ['Certificate', 'Issuer', 'ClusterIssuer'].map((kind) => ({
   apiVersion: 'cert-manager.io/v1',
@@ -75,7 +92,10 @@ async function render(
   }: HelmOptions,
 ): Promise<string> {
   const apis = new Set(
-    kinds.flatMap(({ apiVersion, kind }) => [apiVersion, `${apiVersion}/${kind}`]),
+    [...BUILT_IN, ...kinds].flatMap(({ apiVersion, kind }) => [
+      apiVersion,
+      `${apiVersion}/${kind}`,
+    ]),
   )
   const chart = resolve(folder)
   const files = values.map((file) => `--values=${resolve(file)}`)
