@@ -47,8 +47,17 @@ test('pods and the clusters of an operator get the tolerations, also without any
 
 test('a group without nodes, and a taint that only some nodes of a group have, are named', () => {
   const nodes = [node('a', 'chaos', qa), node('b', 'chaos'), node('c', 'whole', qa)]
-  expect(notesOnTolerated(['chaoss', 'chaos', 'whole'], nodes)).toEqual([
+  expect(notesOnTolerated(['chaoss', 'chaos', 'whole'], nodes, nodes)).toEqual([
     '"tolerateTaintsOf" in the consent names chaoss, but no node is in such a group.',
     'The taint team=qa:NoSchedule does not count as one of the group chaos, because it is missing on b.',
+  ])
+})
+
+test('nodes outside the scope say nothing about the taints that a run tolerates', () => {
+  const nodes = [node('a', 'chaos', qa), node('b', 'chaos'), node('c', 'other', qa)]
+  const inScope = nodes.slice(0, 1)
+  expect(taintsOfGroups(['chaos'], inScope)).toEqual([qa])
+  expect(notesOnTolerated(['chaos', 'other'], inScope, nodes)).toEqual([
+    '"tolerateTaintsOf" in the consent names other, but this run may use no node of that group.',
   ])
 })

@@ -28,18 +28,24 @@ export function taintsOfGroups(
 /**
  * Says why an entry of the consent's `tolerateTaintsOf` does less than its author may expect.
  *
- * @param nodes all that the cluster has
+ * @param nodes those in scope
+ * @param all also those outside it
  */
 export function notesOnTolerated(
   groups: readonly string[],
   nodes: readonly V1Node[],
+  all: readonly V1Node[],
   instances: readonly InstanceFact[] = [],
 ): string[] {
   const taintsOf = (node: V1Node): string[] => lastingTaints(node).map((taint) => taintText(taint))
   return groups.flatMap((group) => {
-    const members = nodes.filter((node) => isInAnyGroup(node, [group], instances))
+    const isMember = (node: V1Node): boolean => isInAnyGroup(node, [group], instances)
+    const members = nodes.filter(isMember)
     if (members.length === 0) {
-      return `"tolerateTaintsOf" in the consent names ${group}, but no node is in such a group.`
+      const why = all.some(isMember)
+        ? 'this run may use no node of that group'
+        : 'no node is in such a group'
+      return `"tolerateTaintsOf" in the consent names ${group}, but ${why}.`
     }
     return [...new Set(members.flatMap(taintsOf))].flatMap((taint) => {
       const [other] = members.filter((node) => !taintsOf(node).includes(taint))

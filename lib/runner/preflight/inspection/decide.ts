@@ -72,8 +72,8 @@ export function decide(
       ...(isRefusal(consent) ? [] : switchoverNotes(consentData, existing)),
       ...notesOnTolerated(
         isRefusal(consent) ? [] : (consent.tolerateTaintsOf ?? []),
-        // An empty NodePool has only its stand-ins.
-        [...facts.nodes, ...nodes],
+        nodes,
+        facts.nodes,
         account?.instances,
       ),
       ...limitsInWords(permission.limits),
