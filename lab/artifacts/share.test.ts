@@ -157,7 +157,8 @@ it('refuses the artifacts of another version', async () => {
 })
 
 it('refuses what is no archive, or half of one', async () => {
-  await expect(importArtifacts(to, KEYS, archive)).rejects.toThrow(/can't be unpacked: ENOENT/)
+  await expect(importArtifacts(to, KEYS, archive)).rejects.toThrow(`there is no file ${archive}`)
+  await expect(importArtifacts(to, KEYS, root)).rejects.toThrow(/is not an archive/)
   await writeFile(archive, 'hello')
   await expect(importArtifacts(to, KEYS, archive)).rejects.toThrow(/is not an archive/)
   await exportArtifacts(from, KEYS, archive)

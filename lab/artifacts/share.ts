@@ -184,7 +184,9 @@ async function unpack(archive: Readable, source: string, keys: Keys, dir: string
     })
   }
   const isOther = isPipeAlone && /not labeled to match/.test(said)
-  if (isOther || codeOf(problem) === 'ZSTD_error_prefix_unknown') {
+  const cause = codeOf(problem)
+  if (cause === 'ENOENT') throw new LabRefusal(`there is no file ${source}`)
+  if (isOther || cause === 'ZSTD_error_prefix_unknown' || cause === 'EISDIR') {
     throw new LabRefusal(`${source} is not an archive of the lab's cache`, {
       hint: 'Write one with `npx zonefall lab cache export FILE`.',
     })
