@@ -48,10 +48,14 @@ function verdictOf(
 }
 
 const SEEN_LATE: Fault = [10, 30, 50]
+const MID_SECOND: Fault = [10.5, 30.5, 49.5]
 
 test.for<[string, Fault[], Some, string]>([
   ['one answer under the fault', [SEEN_LATE], [1, 40], 'false'],
   ['answers before the fault was seen to act', [SEEN_LATE], [50, 20], 'true'],
+  ['answers from just before it was seen to act', [MID_SECOND], [50, 30.2], 'true'],
+  ['one answer just after it was seen to act', [MID_SECOND], [1, 30.5], 'false'],
+  ['one answer under a short fault', [[10, 10, 11.1]], [1, 10.5], 'false'],
   ['answers that came only after the heal', [SEEN_LATE], [50, 48, 51], 'true'],
   [
     'one answer before a second fault',
@@ -81,20 +85,31 @@ test.for<[string, Fault[], Some, string]>([
     [30, 40],
     'false',
   ],
-  [
-    'errors from just before the fault, most of which may follow it',
-    [SEEN_LATE],
-    [90, 9.5],
-    'unknown',
-  ],
-  ['too few errors from just before the fault to matter', [SEEN_LATE], [41, 9.5], 'true'],
-  ['one more error from just before the fault', [SEEN_LATE], [42, 9.5], 'unknown'],
-  ['errors from a whole second before the fault', [SEEN_LATE], [90, 9], 'true'],
-  ['errors from just before the fault was seen to act', [SEEN_LATE], [30, 29.5], 'unknown'],
-  // They are counted by the second, so most of them may have been due after the heal.
-  ['errors in the second of an early heal', [[10, 10, 11.1]], [50, 11], 'true'],
+  ['errors from the second in which the fault began', [MID_SECOND], [90, 10.2], 'unknown'],
+  ['such errors, the first of which the fault has hit', [MID_SECOND], [90, 10.4, 10.9], 'unknown'],
+  ['too few errors from that second to matter', [MID_SECOND], [39, 10.2], 'true'],
+  ['one more error from that second', [MID_SECOND], [40, 10.2], 'unknown'],
+  ['errors from the second before that', [MID_SECOND], [90, 9.9, 10.6], 'true'],
+  ['errors from the second in which it was seen to act', [MID_SECOND], [30, 30.2], 'unknown'],
+  ['errors that may have been due after the heal', [MID_SECOND], [90, 49.2], 'unknown'],
+  ['errors in the second before that', [MID_SECOND], [90, 48.2], 'false'],
+  ['errors under a short fault', [[10, 10, 11.1]], [50, 10], 'false'],
+  ['errors in the second of an early heal', [[10, 10, 11.1]], [50, 11], 'unknown'],
 ])('a claim that 99 percent succeed, with %s in the background', ([, faults, some, verdict]) => {
   expect(verdictOf({ minRatio: 0.99 }, faults, some)).toBe(verdict)
+})
+
+test('refusals from before a short fault was seen to act may make up for an answer', () => {
+  const times = { beginNs: 0, seenNs: 0.2 * S, endNs: 0.9 * S, backNs: 0.9 * S }
+  const phases = divideIntoPhases([times], [], 0.9 * S)
+  const alike = { zone: 'a', kind: 'insert' } as const
+  const background: Counted[] = [
+    { ...alike, dueNs: 0, doneNs: 0.1 * S, outcome: 'fail', count: 99 },
+    { ...alike, dueNs: 0.5 * S, doneNs: 0.6 * S, outcome: 'ok', count: 1 },
+  ]
+  const [result] = judgeBackgroundShares(background, { maxRatio: 0.05 }, phases, phases)
+  expect(result?.verdict).toBe('unknown')
+  expect(result?.summary).toMatch(/^The limit is broken if 1 of the 1 operations .* in a were ack/)
 })
 
 test('an answer that came just after the heal is no error', () => {

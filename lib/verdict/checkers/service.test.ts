@@ -289,6 +289,7 @@ const ALL = { minRatio: 1 }
 const P99 = { maxP99Ms: 100 }
 const IN_FLIGHT = { phases: TWO_FAULTS, background: counted(15.5, 16.1) }
 const STALL = where(11, 13, late)
+const MID_SECOND = [phase('before', 0, 10.5), phase('during', 10.5, 20), phase('after', 20, 30)]
 
 test.for<Case>([
   ['its failures count', { ...ALL, background: counted(12, 13) }, [], /^false: 0 of the 100/],
@@ -311,12 +312,14 @@ test.for<Case>([
   ['what it hits counts for the whole time', { ...ALL, ...IN_FLIGHT }, [], /^false: 0 of the 100/],
   ['also for its latency', { ...P99, ...IN_FLIGHT, fault: 1 }, [], /^false/],
   [
-    'and is a share of the operations under that fault',
-    {
-      ...IN_FLIGHT,
-      minRatio: 0.9,
-      background: [...IN_FLIGHT.background, ...counted(17, 17.01, { outcome: 'ok', count: 900 })],
-    },
+    'its failures in the second of a fault leave the p99 open',
+    { ...P99, phases: MID_SECOND, background: counted(10.2, 10.6) },
+    [],
+    /^unknown: The p99 of the writes in a may have been over 100 ms during the fault\. The background/,
+  ],
+  [
+    'but not its quick answers',
+    { ...P99, phases: MID_SECOND, background: counted(10.2, 10.21, { outcome: 'ok' }) },
     [],
     /^true/,
   ],
@@ -336,3 +339,9 @@ test.for<Case>([
     /^false/,
   ],
 ])('the background load: %s', tellsOf)
+
+test('a p99 that is open is no measure', () => {
+  const { evidence } = judge({ ...P99, phases: MID_SECOND, background: counted(10.2, 10.6) })
+  const writes = evidence.measures.filter(({ what }) => what === 'p99 of writes')
+  expect(writes.map((one) => one.phase)).toEqual(['after'])
+})

@@ -163,13 +163,7 @@ function judgeRecords(
     mustLast && covers(phases, claim, gaveUpNs)
       ? judgeLateHarm(own, phases, gaveUpNs, limitsTime)
       : []
-  // Operations that were counted together may reach far into the fault, so they are a share of its phase.
-  const counted = background.flatMap((one) => {
-    const fault = nextFaultThatHit(one, phases)
-    if (!fault) return one
-    return covers(phases, claim, one.dueNs) ? { ...one, dueNs: fault.fromNs } : []
-  })
-  const shares = judgeBackgroundShares(counted, claim, covered, phases)
+  const shares = judgeBackgroundShares(timed, claim, covered, phases)
   const parts = [...late, ...limits, ...shares, ...downtime, ...latency]
   const doubts =
     phase === undefined ? unfinished(own, covered, clock.phases, downtime.length > 0) : []
@@ -310,15 +304,15 @@ function withoutNextFault<One extends Pick<OperationRecord, 'dueNs' | 'doneNs'>>
   phases: readonly Phase[],
 ): readonly One[] {
   const isQuiet = phase === 'before' || phase === 'after'
-  return isQuiet ? operations.filter((one) => !nextFaultThatHit(one, phases)) : operations
+  return isQuiet ? operations.filter((one) => !isHitByNextFault(one, phases)) : operations
 }
 
-/** The fault that began while it was running, and not slow yet. Its outcome says nothing of the time before. */
-function nextFaultThatHit(
+/** Whether a fault began while it was running, and not slow yet. Its outcome says nothing of the time before. */
+function isHitByNextFault(
   { dueNs, doneNs }: Pick<OperationRecord, 'dueNs' | 'doneNs'>,
   phases: readonly Phase[],
-): Phase | undefined {
-  return phases.find(
+): boolean {
+  return phases.some(
     ({ name, fromNs }) =>
       name === 'during' && dueNs < fromNs && fromNs <= doneNs && fromNs - dueNs <= SLOW_NS,
   )

@@ -1,0 +1,67 @@
+import { array, assert, integer, property, record as fields } from 'fast-check'
+import { expect, test } from 'vitest'
+import type { OperationRecord } from '../../base/model/operation.ts'
+import { OperationTally } from '../../traffic/agent/remote/operation-tally.ts'
+import { judgeBackgroundShares } from './background-shares.ts'
+import { judgeLatency } from './latency.ts'
+import { record } from './testing/records.ts'
+
+const MS = 1e6
+
+/** Eight seconds at 200 operations a second, with stretches of failures, and a phase somewhere in them. */
+const loads = fields({
+  fromMs: integer({ min: 1000, max: 3000 }),
+  lengthMs: integer({ min: 100, max: 4000 }),
+  bursts: array(
+    fields({ atMs: integer({ min: 0, max: 8000 }), forMs: integer({ min: 5, max: 600 }) }),
+    { maxLength: 3 },
+  ),
+}).map(({ fromMs, lengthMs, bursts }) => {
+  const operations: OperationRecord[] = Array.from({ length: 1600 }, (_, at) => {
+    const ms = 5 * at
+    const fails = bursts.some(({ atMs, forMs }) => ms >= atMs && ms < atMs + forMs)
+    const times = { dueNs: ms * MS, sentNs: ms * MS, doneNs: (ms + 1 + (at % 7)) * MS }
+    return record({ zone: 'a', kind: 'insert', ...times, outcome: fails ? 'fail' : 'ok' })
+  })
+  const phase = { name: 'during', fromNs: fromMs * MS, untilNs: (fromMs + lengthMs) * MS }
+  const tally = new OperationTally()
+  const logged = operations.filter((_, at) => at % 10 === 0)
+  const background = operations.filter((_, at) => at % 10 !== 0)
+  for (const one of background) tally.add(one)
+  return { phases: [phase], logged, background, counted: tally.counted }
+})
+
+type Load = ReturnType<typeof loads.generate>['value']
+
+const SHARE = { minRatio: 0.95 }
+
+test.for<[string, (load: Load) => [exact: string, counted: string]]>([
+  [
+    'a share',
+    ({ phases, background, counted }) => {
+      const single = background.map((one) => Object.assign({ count: 1 }, one))
+      const [exact] = judgeBackgroundShares(single, SHARE, phases, phases)
+      const [told] = judgeBackgroundShares(counted, SHARE, phases, phases)
+      return [exact?.verdict ?? 'true', told?.verdict ?? 'true']
+    },
+  ],
+  [
+    'a p99',
+    ({ phases, logged, background, counted }) => [
+      judgeLatency([...logged, ...background], phases, phases, 100).verdict,
+      judgeLatency([...logged, ...counted], phases, phases, 100).verdict,
+    ],
+  ],
+])('counting by the second never turns the verdict on %s into its opposite', ([, verdictsOf]) => {
+  const seen = new Set<string>()
+  assert(
+    property(loads, (load) => {
+      const [exact, counted] = verdictsOf(load)
+      expect(exact).not.toBe('unknown')
+      expect([exact, 'unknown']).toContain(counted)
+      seen.add(counted)
+    }),
+    { seed: 1, numRuns: 150 },
+  )
+  expect(seen).toEqual(new Set(['true', 'false', 'unknown']))
+})
