@@ -4,9 +4,27 @@ import type { OperationRecord } from '../../base/model/operation.ts'
 import { OperationTally } from '../../traffic/agent/remote/operation-tally.ts'
 import { judgeBackgroundShares } from './background-shares.ts'
 import { judgeLatency } from './latency.ts'
+import { placementsIn } from './placements.ts'
 import { record } from './testing/records.ts'
 
 const MS = 1e6
+
+test('only the first of the operations in the second of an edge has a sure place', () => {
+  const operations = [
+    { dueNs: 900 * MS, count: 5, isBad: true },
+    { dueNs: 1200 * MS, count: 5, isBad: true },
+    { dueNs: 2000 * MS, count: 5, isBad: false },
+    { dueNs: 3100 * MS, count: 5, isBad: false },
+    { dueNs: 3500 * MS, count: 5, isBad: true },
+  ]
+  const span = { fromNs: 1500 * MS, untilNs: 3500 * MS }
+  const { best, worst } = placementsIn(operations, span, ({ isBad }) => isBad)
+  const [inBest, inWorst] = [best, worst].map((all) =>
+    all.map((one) => [one.dueNs / MS, one.count]).join(' '),
+  )
+  expect(inBest).toBe('2000,5 3100,1 3100,4')
+  expect(inWorst).toBe('2000,5 3100,1 1200,4')
+})
 
 /** Eight seconds at 200 operations a second, with stretches of failures, and a phase somewhere in them. */
 const loads = fields({

@@ -318,7 +318,45 @@ test.for<Case>([
     /^unknown: The p99 of the writes in a may have been over 100 ms during the fault\. The background/,
   ],
   [
-    'but not its quick answers',
+    'also the p99 before it',
+    {
+      ...P99,
+      phase: 'before',
+      phases: MID_SECOND,
+      background: counted(10.2, 10.3).concat(counted(5, 5.01, { outcome: 'ok', count: 900 })),
+    },
+    [],
+    /^unknown: The p99 of the writes in a may/,
+  ],
+  [
+    'the doubt is about their own zone and kind',
+    {
+      ...P99,
+      zones: ['a', 'b'],
+      phases: MID_SECOND,
+      background: counted(10.2, 10.6, { zone: 'b', kind: 'read' }),
+    },
+    [],
+    /^unknown: The p99 of the reads in b may/,
+  ],
+  [
+    'its count is that of the phase',
+    { ...ALL, background: [5, 12, 25].flatMap((due) => counted(due, due + 1)) },
+    [],
+    /^false: 0 of the 100 /,
+  ],
+  [
+    'answers in the second of a fault may make up for its failures',
+    {
+      minRatio: 0.5,
+      phases: MID_SECOND,
+      background: [...counted(10.2, 10.3, { outcome: 'ok', count: 200 }), ...counted(12, 13)],
+    },
+    [],
+    /^unknown: The limit is broken if 0 of the 100 /,
+  ],
+  [
+    'quick answers in that second leave nothing open',
     { ...P99, phases: MID_SECOND, background: counted(10.2, 10.21, { outcome: 'ok' }) },
     [],
     /^true/,
