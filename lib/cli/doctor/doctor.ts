@@ -12,6 +12,8 @@ import { checkExisting } from './existing.ts'
 import { checkSafety } from './safety.ts'
 import { checkSecrets } from './secrets.ts'
 import type { ExistingFlags } from '../../runner/plan/discover.ts'
+import { lackOfVersion } from '../../runner/plan/lab-version.ts'
+import { DEFAULT_VERSION } from '../../base/model/kubernetes-version.ts'
 import { type Finding, findingSchema } from './finding.ts'
 
 /** Carries out `zonefall doctor`. */
@@ -39,7 +41,11 @@ export async function doctor(
 async function examine(flags: TargetOptions & ExistingFlags): Promise<Finding[]> {
   checkTarget(flags)
   if (flags.target === 'lab') {
-    return [...(await checkMachine()), ...(await checkExisting(flags)).findings]
+    return [
+      ...(await checkMachine()),
+      ...checkLabVersion(flags),
+      ...(await checkExisting(flags)).findings,
+    ]
   }
   const { context, kubeconfig = defaultKubeconfig(), namespace } = flags
   const { findings, hasZones } = await checkCluster(
@@ -69,4 +75,10 @@ async function checkMachine(): Promise<Finding[]> {
     timeout: budgetMs('labCommand'),
   })
   return z.array(findingSchema).parse(JSON.parse(stdout))
+}
+
+function checkLabVersion({ settings }: TargetOptions): Finding[] {
+  const text = settings?.kubernetes && lackOfVersion(settings.kubernetes)
+  const todo = `Set kubernetes: '${DEFAULT_VERSION}' in your settings.`
+  return text ? [{ check: 'kubernetes', state: 'problem', text, todo }] : []
 }

@@ -1,6 +1,5 @@
 import type { V1Node } from '@kubernetes/client-node'
 import type { TemplateFacts } from '../../runner/config/template.ts'
-import { nearestLabVersion } from '../../base/model/kubernetes-version.ts'
 import { CONSENT } from '../../base/model/safety-rules.ts'
 import { groupsOf, isInAnyGroup, nodesIn, scopedZones } from '../../cluster/targets/scope.ts'
 import {
@@ -111,7 +110,7 @@ export async function askCluster(
       ...eks,
       ...(description.aws === undefined ? {} : { region: description.aws.region }),
       nodeGroups: chosen ?? groups,
-      kubernetes: nearestLabVersion(description.kubernetesVersion),
+      kubernetes: description.kubernetesVersion,
     },
     instanceIds: description.zones
       .flatMap((zone) => zone.nodes.filter(({ name }) => names.has(name)))

@@ -5,6 +5,8 @@ import { HOST_ARCHITECTURE } from '../../base/model/architectures.ts'
 import {
   DEFAULT_VERSION,
   DOWNLOADED_VERSION,
+  minorVersion,
+  nearestLabVersion,
   soonestOn,
 } from '../../base/model/kubernetes-version.ts'
 import { quote, type TemplateFacts } from '../../runner/config/template.ts'
@@ -80,11 +82,15 @@ export function knownSettings(facts: TemplateFacts): string[] {
 
 /** A config file with only what is known, and the two settings that most projects need first. */
 export function shortConfig(facts: TemplateFacts = {}): string {
-  const version = `kubernetes: ${quote(facts.kubernetes ?? soonestOn(HOST_ARCHITECTURE))}`
+  const wanted = facts.kubernetes ?? soonestOn(HOST_ARCHITECTURE)
+  const version = nearestLabVersion(wanted)
   return configWith([
     ...knownSettings(facts).map((line) => `${line},`),
     `// The lab's version, which should be your cluster's. ${DEFAULT_VERSION} has to be compiled first.`,
-    `${version},`,
+    ...(minorVersion(wanted) === minorVersion(version)
+      ? []
+      : [`// Your cluster has 1.${minorVersion(wanted)}, which the lab doesn't offer.`]),
+    `kubernetes: ${quote(version)},`,
   ])
 }
 

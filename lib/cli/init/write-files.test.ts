@@ -151,6 +151,15 @@ test("a cluster's settings replace the blank ones of an earlier release too", as
   expect(read(CONFIG)).toBe('first')
 })
 
+test("the settings say so if the lab doesn't offer the cluster's version", () => {
+  expect(shortConfig({ kubernetes: 'v1.35.2-eks-1a2b3c4' })).toContain(
+    "// Your cluster has 1.35, which the lab doesn't offer.\n  kubernetes: '1.36',",
+  )
+  expect(shortConfig({ kubernetes: 'v1.33.2-eks-1a2b3c4' })).toContain(
+    "compiled first.\n  kubernetes: '1.33',",
+  )
+})
+
 test('a file that init has not written counts as edited', async () => {
   writeFileSync(INIT_FILES.rbac, 'mine')
   await expect(forCluster('first', true)).rejects.toThrow('may have your edits')

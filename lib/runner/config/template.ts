@@ -7,7 +7,7 @@ export interface TemplateFacts {
   readonly region?: string
   readonly account?: string
   readonly nodeGroups?: readonly string[]
-  /** The lab's version that is nearest to the cluster's. */
+  /** The cluster's version. */
   readonly kubernetes?: string
 }
 

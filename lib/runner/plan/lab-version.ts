@@ -3,15 +3,20 @@ import { PreflightError } from '../../base/model/errors.ts'
 import { DEFAULT_VERSION, soonestOn } from '../../base/model/kubernetes-version.ts'
 import type { TargetOptions } from '../project/choose-target.ts'
 
-/** @throws PreflightError if the lab has no such Kubernetes for this kind of machine */
-export function refuseLackingVersion(
+/** Says so if the lab has no such Kubernetes for this kind of machine. */
+export function lackOfVersion(
   version: string,
   { lacks, title }: Architecture = HOST_ARCHITECTURE,
-): void {
-  if (!lacks.includes(`kubernetes-${version}`)) return
-  throw new PreflightError(`The lab has no Kubernetes ${version} for ${title}.`, {
-    hint: `Add --kubernetes ${DEFAULT_VERSION}.`,
-  })
+): string | undefined {
+  return lacks.includes(`kubernetes-${version}`)
+    ? `The lab has no Kubernetes ${version} for ${title}.`
+    : undefined
+}
+
+/** @throws PreflightError if the lab lacks this version */
+export function refuseLackingVersion(version: string, architecture?: Architecture): void {
+  const lack = lackOfVersion(version, architecture)
+  if (lack) throw new PreflightError(lack, { hint: `Add --kubernetes ${DEFAULT_VERSION}.` })
 }
 
 /** Says which Kubernetes a run would boot. */
