@@ -1,4 +1,5 @@
 import { z } from 'zod'
+import { headroomSchema } from './headroom.ts'
 import { busySpanSchema, loadFactsSchema } from './rate.ts'
 import { serverUseSchema } from './server-use.ts'
 
@@ -51,6 +52,8 @@ export const carriedLoadSchema = figuresSchema.extend({
     .exactOptional(),
   /** Those in the spared zones, from the end of the failover until the heal. */
   servers: z.array(serverUseSchema).readonly().exactOptional(),
+  /** The result of a search during this fault. The other figures leave its time out. */
+  headroom: headroomSchema.exactOptional(),
   /** Before 0.9.0, a lab's result had this if its servers had no CPU limits that fit the machine. */
   sharesCores: z.literal(true).exactOptional(),
   ...loadFactsSchema.pick({ statedRate: true, checks: true }).shape,

@@ -1,4 +1,5 @@
 import { z } from 'zod'
+import { searchSchema } from './headroom.ts'
 import { operationRecordSchema } from './operation.ts'
 import { serverSpanSchema } from './server-use.ts'
 import { isRate, RATE_EXPECTED } from './rate-limits.ts'
@@ -57,6 +58,8 @@ export const loadFactsSchema = z.object({
   /** Only of a load that is about speed. */
   servers: z.array(serverSpanSchema).readonly().exactOptional(),
   checks: checkCostSchema.exactOptional(),
+  /** The other facts leave these times out. */
+  searches: z.array(searchSchema).readonly().exactOptional(),
 })
 export type LoadFacts = z.infer<typeof loadFactsSchema>
 

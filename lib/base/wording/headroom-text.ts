@@ -1,0 +1,23 @@
+import type { Headroom } from '../model/headroom.ts'
+import { listOf } from '../std/list-of.ts'
+
+/** `1.4`, rounded down, so that a factor never seems to meet a goal that it has missed. */
+export function factorText(factor: number): string {
+  return (Math.floor(factor * 10 + 1e-9) / 10).toLocaleString('en-US')
+}
+
+/** The answer of a search, and then what has limited it. */
+export function headroomSentences(headroom: Headroom | undefined): string[] {
+  if (!headroom) return []
+  const { lostZones, statedRate, carriedPerSecond, brokeAtPerSecond, why } = headroom
+  if (carriedPerSecond === undefined) return ['The headroom was not measured.', why]
+  const when = lostZones.length > 0 ? `Without ${listOf(lostZones)}` : 'During the fault'
+  const bound = brokeAtPerSecond === undefined ? 'at least ' : ''
+  const factor = `${factorText(carriedPerSecond / statedRate)} times your ${statedRate.toLocaleString('en-US')}`
+  return [
+    `${when}, the database carries ${bound}${carriedPerSecond.toLocaleString('en-US')} operations a second, which is ${factor}.`,
+    brokeAtPerSecond === undefined
+      ? why
+      : `It broke at ${brokeAtPerSecond.toLocaleString('en-US')}: ${why}`,
+  ]
+}
