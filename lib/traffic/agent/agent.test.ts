@@ -11,6 +11,7 @@ import type { Schedule } from '../../base/model/operation.ts'
 import { poll } from '../../base/std/poll.ts'
 import { agendaOf, ordersOf } from '../workloads/agenda.ts'
 import { completeHistory } from '../workloads/complete-history.ts'
+import { Surges } from '../workloads/surges.ts'
 import { planOf } from '../workloads/testing/listed.ts'
 import type { AgentStatus } from './protocol.ts'
 import { RemoteAgent } from './remote/remote-agent.ts'
@@ -222,6 +223,34 @@ test('an agent takes over a share, and its history has all that it sent, also if
   expect(owners).toMatch(/^-*(b--){5,}b?-{20,}(c-+){5,}c?-{20,}$/)
   expect(whole.filter(({ forZone, outcome }) => forZone === 'b' && outcome !== 'ok')).toEqual([])
 }, 60_000)
+
+test('a surge begins while the clients run, is sent once, and ends with the next one', async () => {
+  begin()
+  const agent = await reached()
+  const clients = [{ process: 'surge-a', zone: 'a' }]
+  const base = planOf({ workload: 'set', clients, durationMs: 1, readShare: 0, background: true })
+  const surges = new Surges(base, 0, false)
+  const startNs = nowRunNs()
+  const next = (durationMs: number) => {
+    const fromMs = Math.ceil((nowRunNs() - startNs) / 1e6)
+    return ordersOf(surges.plan({ zones: ['a'], perSecond: 100, fromMs, durationMs }))[0]!
+  }
+  const isIdle = ({ clients: all }: AgentStatus) =>
+    all.every(({ nextDueNs, inFlight }) => nextDueNs === undefined && inFlight === 0)
+  await agent.load(schedule(0, 1), database())
+  await agent.start(startNs)
+  const short = next(200)
+  await agent.load(short, database())
+  await untilStatus(agent, isIdle)
+  await agent.load(short, database())
+  await untilStatus(agent, isIdle)
+  expect(node.received).toHaveLength(20)
+  await agent.load(next(600_000), database())
+  await untilStatus(agent, () => node.received.length > 30)
+  await agent.load(next(0), database())
+  await untilStatus(agent, isIdle)
+  expect(new Set(node.received).size).toBe(node.received.length)
+}, 30_000)
 
 test('refuses what makes no sense, and a schedule that is not whole', async () => {
   begin()

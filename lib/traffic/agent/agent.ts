@@ -7,7 +7,8 @@ import { OperationClient } from '../driver/client/operation-client.ts'
 import { type Driver, UnsupportedError } from '../../base/model/driver.ts'
 import type { OperationRecord } from '../../base/model/operation.ts'
 import { messageOf } from '../../base/std/message-of.ts'
-import { agendaOf, ordersSchema } from '../workloads/agenda.ts'
+import { agendaOf, type Orders, ordersSchema } from '../workloads/agenda.ts'
+import type { LoadPlan } from '../workloads/load-plan.ts'
 import { AgentState } from './agent-state.ts'
 import { type FillAnswer, type FillRequest, takeFillStep } from './fill.ts'
 import { LoopWatch } from './loop-watch.ts'
@@ -58,6 +59,7 @@ export class Agent {
   #startClockNs: number | undefined
   #isStopping = false
   #isPaused = false
+  #surgeFromMs = -Infinity
   #waiting: OperationRecord[] = []
   #flushTimer: NodeJS.Timeout | undefined
   #flushing: Promise<void> = Promise.resolve()
@@ -108,16 +110,18 @@ export class Agent {
 
   /**
    * Loads a client's schedule. If the client has one already and was stopped, the new one continues
-   * it. What a stop has left unsent stays unsent, in all clients.
+   * it. What a stop has left unsent stays unsent, in all clients. A surge comes while they run.
    */
   async load(request: LoadRequest): Promise<void> {
     const { loads, phase } = this.#state.now
     if (loads.some(({ digest }) => digest === request.digest)) return
-    if (phase === 'running') throw new AgentRefusal('A schedule is loaded before the start.')
     const text = await this.#assemble(request)
+    const orders = ordersSchema.parse(JSON.parse(text))
+    if ('plan' in orders && orders.plan.from) return this.#surge(orders, orders.plan)
+    if (phase === 'running') throw new AgentRefusal('A schedule is loaded before the start.')
     await this.#state.keepSchedule(request.digest, text)
     if (phase === 'stopped') for (const loop of this.#loops.values()) loop.skipUntil(Infinity)
-    this.#take(text)
+    this.#take(orders)
     const earlier = phase === 'stopped' ? [] : loads
     await this.#state.change({ phase: 'loaded', loads: [...earlier, request] })
     // Connects now, so that the first operation finds a connection. An error here comes again
@@ -125,6 +129,16 @@ export class Agent {
     this.#connect(request.database)
       .connect()
       .catch(() => undefined)
+  }
+
+  /** A surge is not durable. If this process dies, its step lacks operations, and proves nothing. */
+  #surge(orders: Orders, { ratePerSecond, durationMs, from }: LoadPlan): void {
+    if (this.status().phase !== 'running' || this.#isPaused || !this.#database) return
+    // An order may be repeated, or overtaken by the next one.
+    if (!from || from.ms <= this.#surgeFromMs) return
+    this.#surgeFromMs = from.ms
+    this.#database.surgePerSecond = durationMs > 0 ? ratePerSecond : 0
+    this.#take(orders).start()
   }
 
   async setUp(): Promise<SetUpAnswer> {
@@ -217,7 +231,7 @@ export class Agent {
     const { loads, phase, startEpochMs } = this.#state.now
     for (const { digest, database } of loads) {
       this.#connect(database)
-      this.#take(await this.#state.readSchedule(digest))
+      this.#take(ordersSchema.parse(JSON.parse(await this.#state.readSchedule(digest))))
     }
     if (startEpochMs !== undefined) this.#startClockNs = this.#clock.ofEpochMs(startEpochMs)
     if (phase !== 'running') return
@@ -227,16 +241,18 @@ export class Agent {
     }
   }
 
-  #take(text: string): void {
-    const agenda = agendaOf(ordersSchema.parse(JSON.parse(text)))
+  #take(orders: Orders): OpenLoop {
+    const agenda = agendaOf(orders)
     const loop = this.#loops.get(agenda.process)
-    if (loop) return loop.replace(agenda)
+    loop?.replace(agenda)
+    if (loop) return loop
     const made = new OpenLoop(agenda, {
       nowNs: () => this.#nowNs(),
       run: (operation) => this.#run(operation),
       onRecord: (record) => this.#keep(record),
     })
     this.#loops.set(agenda.process, made)
+    return made
   }
 
   #run: ConstructorParameters<typeof OpenLoop>[1]['run'] = (operation) => {

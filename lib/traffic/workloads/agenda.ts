@@ -91,13 +91,15 @@ function generated(plan: LoadPlan, { process, zone }: Client): Agenda {
   const random = seededRandom(`${plan.seed}/${workload}`)
   const [ofSlots, ofRuns] = [random.int(2 ** 32), random.int(2 ** 32)]
   const { length } = clients
-  const dueNs = (index: number): number =>
-    Math.floor((index * NS_PER_SECOND) / (length * ratePerSecond))
+  const { index: firstIndex = 0, ms: fromMs = 0 } = plan.from ?? {}
+  const sinceNs = (index: number): number =>
+    Math.floor(((index - firstIndex) * NS_PER_SECOND) / (length * ratePerSecond))
+  const dueNs = (index: number): number => fromMs * NS_PER_MS + sinceNs(index)
   return {
     ...sender,
     isBackground: background === true,
-    firstIndex: 0,
-    endIndex: slotCount(plan),
+    firstIndex,
+    endIndex: firstIndex + slotCount(plan),
     dueNs,
     has(index, takeovers) {
       const owner = clients[index % length] ?? sender
@@ -116,7 +118,7 @@ function generated(plan: LoadPlan, { process, zone }: Client): Agenda {
         index,
         turn,
         step,
-        dueNs: dueNs(index),
+        dueNs: sinceNs(index),
         sender,
         draws: drawsAt(ofSlots, index),
         drawsOfRun: (run: number) => drawsAt(ofRuns, run * length + turn),
@@ -126,7 +128,7 @@ function generated(plan: LoadPlan, { process, zone }: Client): Agenda {
         ...WORKLOADS[workload].operation(plan, slot),
         ...(owner.process !== process && { forZone: owner.zone }),
         ...(background && { background }),
-        dueNs: slot.dueNs,
+        dueNs: dueNs(index),
       }
     },
   }

@@ -36,12 +36,16 @@ const READS_AFTER_MS = 2000
 const BACKGROUND_READS_AFTER_MS = 250
 const MOST_HALVINGS = 3
 
-/** @param pace.readsPerSecond that of the reads that are not repeated */
+/**
+ * @param pace.readsPerSecond that of the reads that are not repeated
+ * @param freeIndex above those of the load
+ */
 export function laterReads(
   plan: LoadPlan,
   pace: Required<Pick<ReadsPace, 'isOneByOne' | 'readsPerSecond'>>,
+  freeIndex = slotCount(plan),
 ): LaterReads {
-  let [firstIndex, turns] = [slotCount(plan), 0]
+  let [firstIndex, turns] = [freeIndex, 0]
   const afterMs = plan.background ? BACKGROUND_READS_AFTER_MS : READS_AFTER_MS
   const next = (nowMs: number, make: (pace: ReadsPace) => Schedule[]): Schedule[] => {
     const schedules = make({ ...pace, firstIndex, startMs: nowMs + afterMs })

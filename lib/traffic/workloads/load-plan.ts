@@ -19,10 +19,17 @@ export const loadPlanSchema = z.object({
       'Each client of a load needs a process name of its own.',
     )
     .readonly(),
-  /** The time during which operations are due, from 0. */
-  durationMs: z.number().positive(),
+  /** The time during which operations are due. */
+  durationMs: z.number().nonnegative(),
   /** Of each client. */
   ratePerSecond: z.number().positive(),
+  /**
+   * Set for a surge, which begins while the clients run: its time, its first index and its first set. The earlier
+   * surges have filled the sets from `firstSet` on.
+   */
+  from: z
+    .object({ ms: z.number(), index: z.int(), set: z.int(), firstSet: z.int() })
+    .exactOptional(),
   /** The share of the operations that read. The default is the workload's. */
   readShare: z.number().exactOptional(),
   /**
@@ -48,6 +55,7 @@ export interface Slot {
   readonly turn: number
   /** Its position among its owner's slots. */
   readonly step: number
+  /** From the beginning of its plan. */
   readonly dueNs: number
   /** Its owner, or the client that has taken it over. */
   readonly sender: Client

@@ -18,19 +18,26 @@ export const SET: Workload = {
     const { readShare = DEFAULT_READ_SHARE, latestShare = 0 } = plan
     const { index, step, dueNs, sender, draws } = slot
     const size = groupSize(plan)
-    const keyOf = (group: number, at: number): string => setName(plan, group * size + (at % size))
+    const { set: fromSet = 0, firstSet = 0 } = plan.from ?? {}
+    const keyOf = (group: number, at: number): string =>
+      setName(plan, fromSet + group * size + (at % size))
     const group = Math.floor(dueNs / (GROUP_SPAN_MS * NS_PER_MS))
     if (!readsUntil(slot, readShare).isRead)
       return { kind: 'insert', key: keyOf(group, step), value: `${sender.process}-${index}` }
     const ofGroup = pickNewestOrOlder(draws, group)
     const state = drawLatest(plan, draws)
+    // A surge's first group has no older one, and reads of its own sets alone would cost less than a load's.
+    if (group === 0 && fromSet > firstSet && draws.next() < 0.5) {
+      const key = setName(plan, firstSet + draws.int(fromSet - firstSet))
+      return { kind: 'read-set', key, ...state }
+    }
     // A replica's lag shows as the age of a write that it lacks, so its reads try several ages.
     const mayLag = latestShare > 0 && !state.latest
     const age = mayLag && draws.next() < 0.5 ? 1 + draws.int(size) : 1
     return { kind: 'read-set', key: keyOf(ofGroup, Math.max(0, step - age)), ...state }
   },
   lastReads: (plan, untilMs) =>
-    Array.from({ length: Math.ceil(untilMs / GROUP_SPAN_MS) * groupSize(plan) }, (_, set) => ({
+    Array.from({ length: setsUntil(plan, untilMs) }, (_, set) => ({
       kind: 'read-set',
       key: setName(plan, set),
     })),
@@ -38,6 +45,11 @@ export const SET: Workload = {
     share,
     fullSet: (perSecond * (1 - share) * GROUP_SPAN_MS) / 1000 / groupSizeAt(perSecond),
   }),
+}
+
+/** How many sets a load has begun by this time. */
+export function setsUntil(plan: LoadPlan, untilMs: number): number {
+  return Math.ceil(untilMs / GROUP_SPAN_MS) * groupSize(plan)
 }
 
 function groupSize({ clients, ratePerSecond }: LoadPlan): number {

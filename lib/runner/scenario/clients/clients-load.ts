@@ -1,6 +1,7 @@
 import { randomInt } from 'node:crypto'
 import { usableCores } from '../../../base/std/cpu-limits.ts'
 import { PreflightError } from '../../../base/model/errors.ts'
+import { SEARCH_MS } from '../../../base/model/headroom.ts'
 import { DEFAULT_RATE_PER_ZONE } from '../../../base/model/rate.ts'
 import { formatDuration } from '../../../base/std/text.ts'
 import { RATE_EVIDENCE } from '../../../base/model/scenario.ts'
@@ -11,6 +12,8 @@ import { bankNames } from '../../../traffic/workloads/bank.ts'
 import { type LaterReads, laterReads } from '../../../traffic/workloads/last-reads.ts'
 import { WORKLOADS } from '../../../traffic/workloads/workloads.ts'
 import type { LoadPlan } from '../../../traffic/workloads/load-plan.ts'
+import { setsUntil } from '../../../traffic/workloads/set.ts'
+import { Surges } from '../../../traffic/workloads/surges.ts'
 import { readShareAt } from '../../../traffic/workloads/mix.ts'
 import type { ScenarioContext } from '../context.ts'
 import { givenMs } from '../../../base/model/call-options.ts'
@@ -29,6 +32,8 @@ export interface ClientsLoad extends LaterReads {
   readonly lastReads: (nowMs: number) => readonly Schedule[]
   /** The rest of a stated rate. */
   readonly background?: LaterReads & { readonly plan: LoadPlan }
+  /** Set if these clients may search for headroom. */
+  readonly surges?: Surges
 }
 
 /** The lab and three idle servers of Cassandra take half of a slow core, and the default rate takes the rest. */
@@ -43,6 +48,8 @@ interface LoadTarget {
   readonly zones: readonly string[]
   /** With the name for its background load. */
   readonly rate?: (StatedRate & { readonly name: string }) | undefined
+  /** The name for the surges of a search for headroom, if the clients may make one. */
+  readonly surgesName?: string | undefined
   readonly latestShare: number
   /** Set for an application that takes no test data. */
   readonly onlyReads?: boolean | undefined
@@ -61,7 +68,7 @@ export function loadOf(
   target: LoadTarget,
 ): ClientsLoad {
   const { run, control } = context
-  const { name, zones, rate, mostOperations = Infinity, hasOwnLoad = false } = target
+  const { name, zones, rate, surgesName, mostOperations = Infinity, hasOwnLoad = false } = target
   const slowdown = rate ? slowdownFor(rate, params) : chooseSlowdown(context, params)
   const ratePerSecond = params.ratePerSecond ?? DEFAULT_RATE_PER_ZONE / slowdown
   const rest = (rate?.perZone ?? 0) - ratePerSecond
@@ -81,7 +88,7 @@ export function loadOf(
     seed: `${run.seed}/${control.info.id}`,
     name: own,
     clients: zones.map((zone) => ({ process: `${own}-${zone}`, zone })),
-    durationMs: Math.min(durationMsOf(params), idsLastMs),
+    durationMs: Math.min(durationMsOf(params) + (surgesName ? SEARCH_MS : 0), idsLastMs),
     ratePerSecond: perSecond,
     latestShare: target.latestShare,
     ...(params.readShare === undefined ? {} : { readShare: params.readShare }),
@@ -99,24 +106,26 @@ export function loadOf(
       WORKLOADS[plan.workload].lastReads?.(plan, Math.min(nowMs, plan.durationMs)) ?? [],
       nowMs,
     )
-  if (!rate || rest <= 0) return { plan, orders: ordersOf(plan), slowdown, ...reads, lastReads }
-  const other = {
-    ...planOf(rate.name, rest, { workload: 'set' }),
+  const backgroundOf = (own: string, perSecond: number): LoadPlan => ({
+    ...planOf(own, perSecond, { workload: 'set' }),
     background: true,
-  } as const
+  })
+  const other = rate && rest > 0 ? backgroundOf(rate.name, rest) : undefined
   // A read of a full set may cost more than the operations of the load.
   const readsPerSecond = Math.max(ratePerSecond, rest / 2)
-  const background = {
-    plan: other,
-    ...laterReads(other, { isOneByOne: hasOwnLoad, readsPerSecond }),
-  }
+  const firstSet = other ? setsUntil(other, other.durationMs) : 0
   return {
     plan,
-    orders: [plan, other].flatMap(ordersOf),
+    orders: (other ? [plan, other] : [plan]).flatMap(ordersOf),
     slowdown,
     ...reads,
     lastReads,
-    background,
+    ...(other && {
+      background: { plan: other, ...laterReads(other, { isOneByOne: hasOwnLoad, readsPerSecond }) },
+    }),
+    ...(surgesName !== undefined && {
+      surges: new Surges(backgroundOf(surgesName, readsPerSecond), firstSet, hasOwnLoad),
+    }),
   }
 }
 

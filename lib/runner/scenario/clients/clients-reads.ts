@@ -37,7 +37,7 @@ export class ClientsReads {
 
   get background(): BackgroundWrites | undefined {
     const { load, fleet } = this.#readers
-    if (!load.background) return undefined
+    if (!load.background && !load.surges) return undefined
     const { kept, unjudged } = this.#background ?? unreadBackground(fleet)
     return { kept, unjudged }
   }
@@ -70,12 +70,13 @@ export class ClientsReads {
   /** @param earlier the receipts of earlier loads */
   async readBackground(earlier: readonly string[]): Promise<void> {
     const { fleet, load, database } = this.#readers
-    if (!load.background) return
+    const reads = load.surges?.laterReads() ?? load.background
+    if (!reads) return
     const histories = this.#ownHistories()
     const given = receiptsIn(histories.flatMap(({ records }) => records))
     this.#background = await readBackground({
       fleet,
-      reads: load.background,
+      reads,
       nowNs: this.#nowNs,
       send: (schedules) => this.#send(schedules),
       clockUncertaintyNs: clockUncertaintyNs(histories),

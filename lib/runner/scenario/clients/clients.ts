@@ -247,13 +247,13 @@ export class Clients {
 
   /** @internal Looks for the writes of a trial's background load, once no old primary answers any more. */
   async readBackground(kept: KeptWrites): Promise<void> {
-    if (!this.#load.background) return
+    if (!this.background) return
     await this.#readBackground(kept)
     await this.#conclude()
   }
 
   async #readBackground({ receipts }: KeptWrites): Promise<void> {
-    if (!this.#load.background) return
+    if (!this.background) return
     // A scenario's time limit doesn't know how many writes there are.
     await this.#step('look for the writes of the background load', () =>
       offTheClock(() => this.#reads.readBackground(receipts)),

@@ -34,28 +34,32 @@ export class BackgroundLog {
   readonly tally = new OperationTally()
   readonly receipts = new ReceiptHashes()
   readonly #blocks = new Map<number, Block>()
-  /** A bit for each index that has a record. */
-  #recorded = new Uint8Array(1024)
+  /** For each process, a bit for each index that has a record. */
+  readonly #recorded = new Map<string, Uint8Array>()
   #hasEnded = false
 
   add(raw: RawRecord): void {
-    const { index, receipt } = raw.record
+    const { process, index, receipt } = raw.record
     if (!this.#hasEnded) {
       this.tally.add(raw.record)
-      this.#mark(index)
+      this.#mark(process, index)
     }
     if (receipt !== undefined) this.receipts.add(receipt)
     this.#keep(raw)
   }
 
-  /** Adds the writes that were due but left no record, as `completeHistory` does. Later records are last reads. */
-  end(agenda: Agenda, untilNs: number, takeovers: readonly Takeover[]): void {
+  /** Adds the writes that were due but left no record, as `completeHistory` does. */
+  complete(agenda: Agenda, untilNs: number, takeovers: readonly Takeover[]): void {
     const end = firstDueAt(agenda, untilNs)
     for (let index = agenda.firstIndex; index < end; index += 1) {
-      if (this.#isMarked(index) || !agenda.has(index, takeovers)) continue
+      if (this.#isMarked(agenda.process, index) || !agenda.has(index, takeovers)) continue
       const record = withoutRecord(agenda, index)
       if (record.kind === 'insert') this.#keep({ incarnation: 0, startClockNs: 0, record })
     }
+  }
+
+  /** Later records are last reads. */
+  end(): void {
     this.#hasEnded = true
   }
 
@@ -87,17 +91,18 @@ export class BackgroundLog {
     block.looseSize = 0
   }
 
-  #mark(index: number): void {
+  #mark(process: string, index: number): void {
     const at = index >>> 3
-    if (at >= this.#recorded.length) {
-      const larger = new Uint8Array(2 * at)
-      larger.set(this.#recorded)
-      this.#recorded = larger
+    let bits = this.#recorded.get(process)
+    if (!bits || at >= bits.length) {
+      const larger = new Uint8Array(2 * at + 1024)
+      larger.set(bits ?? [])
+      this.#recorded.set(process, (bits = larger))
     }
-    this.#recorded[at] = (this.#recorded[at] ?? 0) | (1 << (index & 7))
+    bits[at] = (bits[at] ?? 0) | (1 << (index & 7))
   }
 
-  #isMarked(index: number): boolean {
-    return ((this.#recorded[index >>> 3] ?? 0) & (1 << (index & 7))) !== 0
+  #isMarked(process: string, index: number): boolean {
+    return ((this.#recorded.get(process)?.[index >>> 3] ?? 0) & (1 << (index & 7))) !== 0
   }
 }

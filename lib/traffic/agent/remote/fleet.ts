@@ -5,8 +5,9 @@ import { InconclusiveError } from '../../../base/model/errors.ts'
 import type { GivenReceipt, OperationRecord } from '../../../base/model/operation.ts'
 import { inTime, poll } from '../../../base/std/poll.ts'
 import { accessInZone, type OperationAccess } from '../../driver/client/access.ts'
-import { type Agenda, agendaOf, type Orders } from '../../workloads/agenda.ts'
+import { type Agenda, agendaOf, type Orders, ordersOf } from '../../workloads/agenda.ts'
 import { completeHistory } from '../../workloads/complete-history.ts'
+import type { LoadPlan } from '../../workloads/load-plan.ts'
 import { AgentFollower } from './follow-agent.ts'
 import { type FleetOptions, installAgents } from './install-agents.ts'
 import { type IsAway, LoadShares } from './load-shares.ts'
@@ -117,6 +118,28 @@ export class AgentFleet implements Disposable {
   }
 
   /**
+   * Gives running agents a surge, in place of the one before.
+   *
+   * @throws AgentUnreachable if one of them may not have got it
+   */
+  async surge(plan: LoadPlan, database: OperationAccess): Promise<void> {
+    const told = this.#present.flatMap(({ agent, loads }) =>
+      ordersOf(plan)
+        .filter(({ zone }) => zone === agent.zone)
+        .map(async (own) => {
+          const replaced = loads.filter(({ agenda }) => agenda.process === own.process)
+          // An agent may get an order without confirming it.
+          loads.push({ agenda: agendaOf(own) })
+          await agent.load(own, accessInZone(database, agent.zone))
+          const untilNs = this.#options.runNowNs() - this.startRunNs + HEAD_START_NS
+          for (const load of replaced) load.untilNs ??= untilNs
+        }),
+    )
+    await Promise.allSettled(told)
+    await Promise.all(told)
+  }
+
+  /**
    * Starts all agents at one moment, and reads their histories from then on.
    *
    * @param atRunNs the start of another fleet, so that both histories count from it
@@ -204,8 +227,9 @@ export class AgentFleet implements Disposable {
   /** Completes the logs of the background load, after its stop. It returns the numbers of their blocks. */
   endBackground(): number[] {
     const blocks = this.#members.flatMap(({ agent: { history, takeovers }, loads }) => {
-      const { agenda, untilNs = 0 } = loads.find((load) => load.agenda.isBackground) ?? {}
-      if (agenda) history.background.end(agenda, untilNs, takeovers.of(agenda.process))
+      for (const { agenda, untilNs = 0 } of loads.filter((load) => load.agenda.isBackground))
+        history.background.complete(agenda, untilNs, takeovers.of(agenda.process))
+      history.background.end()
       return history.background.blocks
     })
     return [...new Set(blocks)].toSorted((a, b) => a - b)

@@ -32,6 +32,15 @@ const MAX_TO_REPLICAS = 32
 /** Above this rate of a zone, these numbers grow with it. They leave 12 ms for each write. */
 const RATE_OF_POOLS = 1000
 
+function growthAt(perSecond: number, zonesCarried: number): number {
+  return Math.max(zonesCarried, perSecond / RATE_OF_POOLS)
+}
+
+/** The time that a client's connections leave for each write, at this rate. */
+export function msForAWrite(perSecond: number, zonesCarried: number): number {
+  return (1000 * MAX_TO_PRIMARY * growthAt(perSecond, zonesCarried)) / perSecond
+}
+
 type PoolSize = Pick<Limits, 'maxConnections' | 'inTurn' | 'keepsConnections'>
 const ONE_SESSION: PoolSize = { maxConnections: 1, inTurn: 1, keepsConnections: true }
 
@@ -45,6 +54,8 @@ export class OperationClient {
    * overloaded for lack of ours.
    */
   zonesCarried = 1
+  /** What a search for headroom adds to its rate. It gets the connections of a stated rate that is as high. */
+  surgePerSecond = 0
   readonly #isRefusal: (error: unknown) => boolean | undefined
   readonly #dialer: Dialer
   readonly #writes: Pool
@@ -59,8 +70,8 @@ export class OperationClient {
     this.#dialer = new Dialer(driver, access, login)
     const isFull = (error: unknown): boolean => says(() => driver.isFull?.(error))
     const isGentle = (application ?? statedPerSecond) !== undefined
-    const byRate = Math.max(1, (statedPerSecond ?? 0) / RATE_OF_POOLS)
-    const growth = (): number => this.zonesCarried * byRate
+    const growth = (): number =>
+      growthAt(this.zonesCarried * (statedPerSecond ?? 0) + this.surgePerSecond, this.zonesCarried)
     const pool = (role: Role, size: PoolSize, dialer: Dialer = this.#dialer): Pool => {
       const server: OperationServer = {
         open: (limitMs) => dialer.open(role, limitMs),

@@ -8,7 +8,12 @@ import type { AgentStatus } from '../../../../traffic/agent/protocol.ts'
 import { AgentFleet } from '../../../../traffic/agent/remote/fleet.ts'
 import { ReceiptLog } from '../../../../traffic/agent/remote/receipt-log.ts'
 import { RemoteAgent } from '../../../../traffic/agent/remote/remote-agent.ts'
-import { agendaOf, operationsOf, type Orders } from '../../../../traffic/workloads/agenda.ts'
+import {
+  agendaOf,
+  operationsOf,
+  type Orders,
+  ordersOf,
+} from '../../../../traffic/workloads/agenda.ts'
 import type { ClientsLoad } from '../clients-load.ts'
 import { ClientsReads } from '../clients-reads.ts'
 import { plainLoad, type PlainLoad } from './plain-load.ts'
@@ -68,6 +73,13 @@ export class ModelClients {
 
   run(seconds: number): Promise<void> {
     return this.#send(this.#load.orders, seconds * 1e9)
+  }
+
+  /** Sends a surge alone, after the load. */
+  async surge(zones: readonly string[], perSecond: number, seconds: number): Promise<void> {
+    const [fromMs, durationMs] = [this.#nowNs / 1e6, seconds * 1000]
+    const plan = this.#load.surges?.plan({ zones, perSecond, fromMs, durationMs })
+    await this.#send(plan ? ordersOf(plan) : [], Infinity)
   }
 
   /** Reads everything, and returns the history. */

@@ -7,11 +7,12 @@ export interface PlainLoad extends Pick<AnyLoadParams, 'sets' | 'isTrial' | 'rat
   readonly zones: readonly string[]
   /** As the setting. */
   readonly rate?: number
+  readonly surgesName?: string
 }
 
 /** The load that a scenario's clients would get on a cluster. */
 export function plainLoad(
-  { name, zones, rate, ...params }: PlainLoad,
+  { name, zones, rate, surgesName, ...params }: PlainLoad,
   hasOwnLoad: boolean,
 ): ClientsLoad {
   const context: ScenarioContext = Object.assign(Object.create(null), {
@@ -20,5 +21,12 @@ export function plainLoad(
   })
   const stated =
     rate === undefined ? undefined : { total: rate, perZone: rate / zones.length, name: `${name}b` }
-  return loadOf(context, params, { name, zones, latestShare: 0, hasOwnLoad, rate: stated })
+  return loadOf(context, params, {
+    name,
+    zones,
+    latestShare: 0,
+    hasOwnLoad,
+    rate: stated,
+    surgesName,
+  })
 }
