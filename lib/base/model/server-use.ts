@@ -20,6 +20,9 @@ export const serverUseSchema = z.object({
 })
 export type ServerUse = z.infer<typeof serverUseSchema>
 
+/** The zone of a server whose Node could not be read. It counts as a survivor. */
+export const UNKNOWN_ZONE = ''
+
 /** Some seconds of a running server, on the clients' clock. */
 export const serverSpanSchema = serverUseSchema.extend({
   zone: z.string(),

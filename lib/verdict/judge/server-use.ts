@@ -1,4 +1,4 @@
-import type { ServerSpan, ServerUse } from '../../base/model/server-use.ts'
+import { type ServerSpan, type ServerUse, UNKNOWN_ZONE } from '../../base/model/server-use.ts'
 import type { LoadScope, Sample } from './carried.ts'
 import type { LoadRecord } from './cases.ts'
 import { lengthOf, type Span } from './span.ts'
@@ -15,7 +15,7 @@ export function serversIn(
   const fromNs = failover?.untilNs ?? beganNs
   const own = servers.filter(
     (span) =>
-      [...zones.writes, ...zones.reads].includes(span.zone) &&
+      [...zones.writes, ...zones.reads, UNKNOWN_ZONE].includes(span.zone) &&
       span.untilNs > fromNs &&
       span.fromNs < untilNs,
   )

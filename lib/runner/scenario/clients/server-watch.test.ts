@@ -1,6 +1,10 @@
+import { setImmediate } from 'node:timers/promises'
 import { expect, test } from 'vitest'
 import { parseCounters } from '../../../cluster/probes/cgroup-counters.ts'
-import { ServerWatch } from './server-watch.ts'
+import { whyMayHaveBorrowed } from '../../../verdict/checkers/borrowed-cpu.ts'
+import { zonesFor } from '../../../verdict/judge/carried.ts'
+import { serversIn } from '../../../verdict/judge/server-use.ts'
+import { ServerWatch, type WatchedServers } from './server-watch.ts'
 
 const v2 = (seconds: number): string =>
   `usage_usec ${seconds * 1e6}\nuser_usec 1\nnr_periods ${seconds * 20}\nnr_throttled ${seconds * 4}\nanon 700\nfile 9000\nshmem 300\n`
@@ -10,7 +14,10 @@ const v1 = (seconds: number): string =>
 const CONTAINER = { image: '', imageID: '', ready: true, restartCount: 0 }
 
 /** Looks every 5 s, and finds these containers with this output of `cat`. */
-async function spansOf(looks: readonly (readonly [id: string, output: string])[]) {
+async function spansOf(
+  looks: readonly (readonly [id: string, output: string])[],
+  broken: Partial<WatchedServers> = {},
+) {
   let at = 0
   const resources = { requests: { cpu: '250m' }, limits: { cpu: '0', memory: '1Ki' } }
   const watch = new ServerWatch({
@@ -30,8 +37,9 @@ async function spansOf(looks: readonly (readonly [id: string, output: string])[]
     zoneOf: async () => 'a',
     isAway: () => false,
     read: async () => parseCounters(looks[at]?.[1] ?? ''),
+    ...broken,
   })
-  for (; at < looks.length; at += 1) await watch.look()
+  for (; at < looks.length; at += 1) await Promise.race([watch.look(), setImmediate()])
   return watch.spans
 }
 
@@ -64,3 +72,20 @@ test('a look without an answer and a new start give no figure, and distort none'
   ])
   expect(spans.map(({ used }) => used?.cores)).toEqual([undefined, undefined, 0.1, undefined, 0.2])
 })
+
+const fails = () => Promise.reject(new Error('Forbidden'))
+const hangs = () => new Promise<never>(() => undefined)
+
+test.for([{ zoneOf: fails }, { zoneOf: hangs }, { read: fails }, { read: hangs }])(
+  'a survivor that can never be asked keeps a rate from being proven: %o',
+  async (broken) => {
+    const servers = await spansOf(
+      [1, 2, 3].map((seconds) => ['c', v2(seconds)]),
+      broken,
+    )
+    const found = serversIn({ servers }, { zones: zonesFor(['a']) }, { fromNs: 0, untilNs: 20e9 })
+    expect(whyMayHaveBorrowed(found)).toContain(
+      'db-0 has no CPU limit, and its use could not be read',
+    )
+  },
+)

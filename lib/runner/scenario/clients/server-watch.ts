@@ -1,6 +1,6 @@
 import type { V1Container, V1Pod } from '@kubernetes/client-node'
 import type { LoadFacts } from '../../../base/model/rate.ts'
-import type { ServerSpan, ServerUse } from '../../../base/model/server-use.ts'
+import { type ServerSpan, type ServerUse, UNKNOWN_ZONE } from '../../../base/model/server-use.ts'
 import { unobserved } from '../../../base/std/poll.ts'
 import { quantityOf } from '../../../cluster/kube/quantity.ts'
 import { zoneOfNode } from '../../../cluster/kube/volume-affinity.ts'
@@ -70,7 +70,7 @@ export class ServerWatch {
     this.#servers = servers
   }
 
-  /** Never rejects. A look that fails leaves a gap, which the verdict doesn't count as a measurement. */
+  /** Never rejects. Each running server gets a span, which has no figures if they could not be read. */
   async look(): Promise<void> {
     const pods = await this.#servers.pods().catch(() => [])
     await Promise.allSettled(pods.map((pod) => this.#lookAt(pod)))
@@ -82,12 +82,13 @@ export class ServerWatch {
     const { containerID: id, state } = pod.status?.containerStatuses?.find(isOwn) ?? {}
     const { nodeName: node = '', containers = [] } = pod.spec ?? {}
     const container = containers.find(isOwn)
-    if (!container || !state?.running || id === undefined || this.#asked.has(id)) return
-    if (!this.#zones.has(node)) this.#zones.set(node, await servers.zoneOf(node))
-    const zone = this.#zones.get(node) ?? ''
-    if (servers.isAway(zone)) return
-    this.#asked.add(id)
-    const now = await servers.read(pod, container).finally(() => this.#asked.delete(id))
+    if (!container || !state?.running || id === undefined) return
+    const isAway = (): boolean => servers.isAway(this.#zones.get(node) ?? UNKNOWN_ZONE)
+    const now = await this.#once(id, async () => {
+      if (!this.#zones.has(node)) this.#zones.set(node, await servers.zoneOf(node))
+      return isAway() ? undefined : servers.read(pod, container)
+    })
+    if (isAway()) return
     const [last, untilNs] = [this.#last.get(id), servers.nowNs()]
     if (now) this.#last.set(id, { ...now, atNs: untilNs })
     const used = now &&
@@ -99,11 +100,20 @@ export class ServerWatch {
       }
     this.spans.push({
       ...allowanceOf(pod, container),
-      zone,
+      zone: this.#zones.get(node) ?? UNKNOWN_ZONE,
       fromNs: now && last ? last.atNs : untilNs - EVERY_MS * 1e6,
       untilNs,
       ...(used && { used }),
     })
+  }
+
+  /** Gives undefined if the question fails, or if the server has not answered the last one yet. */
+  async #once(id: string, ask: () => Promise<Counters | undefined>): Promise<Counters | undefined> {
+    if (this.#asked.has(id)) return undefined
+    this.#asked.add(id)
+    const counters = await ask().catch(() => undefined)
+    this.#asked.delete(id)
+    return counters
   }
 }
 
