@@ -14,8 +14,11 @@ export interface Goals {
   readonly rpoMs?: number
   readonly p99Ms?: number
   readonly catchUpMs?: number
+  /** So many times the stated rate must be carried. It applies to the faults in which a search is made. */
+  readonly headroom?: number
 }
-export type Goal = keyof Goals
+/** The goals that are times. */
+export type Goal = Exclude<keyof Goals, 'headroom'>
 
 /** The `check` of the evidence that lists the goals. */
 export const GOALS_EVIDENCE = 'goals'

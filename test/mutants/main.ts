@@ -14,6 +14,7 @@ import { findMutants, instrument, type Mutant } from './find-mutants.ts'
 const VERDICT = [
   'lib/verdict/**/*.ts',
   'lib/**/plan-trial{,.test}.ts',
+  'lib/runner/scenario/headroom/*.ts',
   'lib/runner/scenario/clients/{under-load,hold,record-load,spared-zones}.ts',
   'lib/runner/scenario/zone-test/steady-service.ts',
   'lib/runner/worker/conduct.ts',
@@ -62,6 +63,7 @@ const ofWholeTrials = tests.filter((test) =>
 const ofParts = [
   ...tests.filter((test) => !ofWholeTrials.includes(test)),
   'lib/runner/scenario/clients/',
+  'lib/runner/scenario/headroom/',
   'lib/runner/worker/',
   'test/matchers/',
 ]

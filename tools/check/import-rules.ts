@@ -71,7 +71,7 @@ const SCENARIO_PARTS: readonly (readonly string[])[] = [
   ['faults'],
   ['seams.ts'],
   ['deployment'],
-  ['checks.ts', 'zones.ts'],
+  ['checks.ts', 'zones.ts', 'headroom'],
 ]
 
 /** Files that belong further down, each with the parts that may import it from below. Add none. */

@@ -1,8 +1,14 @@
 import { z } from 'zod'
+import { declarationOf, type FaultName, lastsUntilHealed } from './built-in-faults.ts'
 import { serverUseSchema } from './server-use.ts'
 
 /** The longest time of a search, from its first step to the end of its last one. */
 export const SEARCH_MS = 10 * 60_000
+
+/** Whether a fault keeps servers away for as long as a search needs. */
+export function canSearchDuring(fault: FaultName): boolean {
+  return lastsUntilHealed(fault) && ['zone', 'nodes'].includes(declarationOf(fault).breaks)
+}
 
 /** One rate that a search has tried. Rates are the operations a second of all zones together. */
 export const stepSchema = z.object({
@@ -26,6 +32,8 @@ export const headroomSchema = z.object({
   /** The zones that were away. It is empty if the fault took only some nodes. */
   lostZones: z.array(z.string()).readonly(),
   statedRate: z.number(),
+  /** The goal `p99`, which each step had to meet. */
+  p99LimitMs: z.number().exactOptional(),
   /** Absent if not even the stated rate was proven. */
   carriedPerSecond: z.number().exactOptional(),
   /** The lowest rate that the database did not carry. Without it, `carriedPerSecond` is only a lower bound. */

@@ -6,6 +6,8 @@ import { isRate, RATE_EXPECTED } from './rate-limits.ts'
 
 /** The operations a second of each zone's client, unless something else is asked for. */
 export const DEFAULT_RATE_PER_ZONE = 20
+/** The same for the usual three zones together. */
+export const DEFAULT_RATE = 3 * DEFAULT_RATE_PER_ZONE
 /** Half of the database's load, because each request to an application passes through more programs. */
 export const APPLICATION_RATE_PER_ZONE = 10
 /** The operations a second of all zones together. */

@@ -78,6 +78,7 @@ export const runOptionsSchema = z.object({
         rpoMs: z.number().exactOptional(),
         p99Ms: z.number().exactOptional(),
         catchUpMs: z.number().exactOptional(),
+        headroom: z.number().exactOptional(),
       })
       .exactOptional(),
     { name: 'the goals', sameIn: EVERYWHERE },
@@ -169,6 +170,7 @@ export const runOptionsSchema = z.object({
     sameIn: EVERYWHERE,
     ofSetup: ({ rates }, setup) => rates?.[setup],
   }),
+  headroom: option(switchOn(), { flag: '--headroom', sameIn: ['resume'] }),
   size: option(z.number().exactOptional(), { flag: '--size', sameIn: [] }),
   /** The bytes that fill each setup's database, from that flag or from the settings. */
   sizes: option(z.record(z.string(), z.number()).exactOptional(), {
@@ -179,6 +181,8 @@ export const runOptionsSchema = z.object({
 
   // The planning of a run finds the rest.
   tier: z.enum(TIERS),
+  /** The ids of the scenarios that search for headroom. */
+  searches: z.array(z.string()).readonly().exactOptional(),
   /** How many samples fit the tier and the tags, but gave way to the project's own scenarios. */
   samplesLeftOut: z.int().exactOptional(),
   /** Whether the run answers if databases survive the loss of a zone. */

@@ -136,6 +136,7 @@ function databaseOptions(command: Command): Command {
       'the operations a second of all zones together, for trials and scenarios (default: 20 in each zone)',
       rate,
     )
+    .option('--headroom', 'raise the rate during one outage, to find the most that is carried')
     .option('--size <size>', 'fill the database with this much data first, such as 2Gi', size)
     .option(
       '--hold <time>',

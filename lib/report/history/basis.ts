@@ -28,6 +28,8 @@ export const basisSchema = z.object({
   rate: z.number().exactOptional(),
   /** The bytes that filled it. */
   size: z.number().exactOptional(),
+  /** Set if the scenario searched for headroom. */
+  hasSearch: z.literal(true).exactOptional(),
 })
 export type Basis = z.infer<typeof basisSchema>
 
@@ -37,7 +39,7 @@ export type Bases = (id: string) => Basis
 export const DEPLOYED = 'one that the run deployed'
 
 const optionsSchema = runOptionsSchema
-  .pick({ timers: true, unkind: true, holdMs: true, rates: true, sizes: true })
+  .pick({ timers: true, unkind: true, holdMs: true, rates: true, sizes: true, searches: true })
   .extend({ existing: z.record(z.string(), z.object({ name: z.string() })).exactOptional() })
 type Options = z.infer<typeof optionsSchema>
 
@@ -58,6 +60,7 @@ export function basesOf({ target, sabotage, results }: RunSummary, options: Opti
       ...(options.holdMs !== undefined && { holdMs: options.holdMs }),
       ...(rate !== undefined && { rate }),
       ...(size !== undefined && { size }),
+      ...(options.searches?.includes(id) && { hasSearch: true }),
     }
   }
 }

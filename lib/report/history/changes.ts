@@ -1,5 +1,5 @@
 import { sizeText } from '../../base/model/fill.ts'
-import { DEFAULT_RATE_PER_ZONE } from '../../base/model/rate.ts'
+import { DEFAULT_RATE } from '../../base/model/rate.ts'
 import { formatDuration } from '../../base/std/text.ts'
 import type { Basis } from './basis.ts'
 import { type Figure, type FigureKind, kindOf, numberText } from './figure.ts'
@@ -28,11 +28,13 @@ const SPEEDS: readonly FigureKind[] = ['latency', 'errors']
 /** Each rule, and the kinds of figures that its change affects. */
 const RULES: readonly (readonly [Rule, readonly FigureKind[]])[] = [
   [otherMethod, [...TIMES, ...SPEEDS]],
-  [otherOutage, [...TIMES, ...SPEEDS]],
+  [otherOutage, [...TIMES, ...SPEEDS, 'headroom']],
   [otherLab, TIMES],
   [otherHold, TIMES],
   [otherRate, [...TIMES, ...SPEEDS, 'loss', 'longest-outage']],
-  [otherSize, [...TIMES, ...SPEEDS]],
+  [otherSize, [...TIMES, ...SPEEDS, 'headroom']],
+  [otherSearch, ['recovery']],
+  [otherLatencyGoal, ['headroom']],
 ]
 
 /** The differences between two runs that affect this figure. Without any, its values are alike. */
@@ -104,7 +106,6 @@ function otherHold(then: Measured, now: Measured): Change | undefined {
 
 /** A measured rate varies a little, and so small a difference explains nothing. */
 const SAME_RATE = 1.2
-const DEFAULT_RATE = 3 * DEFAULT_RATE_PER_ZONE
 
 /** The stated rates stand in if one of the runs has not measured what its clients sent. */
 function otherRate(then: Measured, now: Measured): Change | undefined {
@@ -121,6 +122,21 @@ function otherSize({ basis: then }: Measured, { basis: now }: Measured): Change 
   const size = (basis: Basis): string => (basis.size === undefined ? 'none' : sizeText(basis.size))
   const change = replaced('the size', size(then), size(now))
   return change && { ...change, isEasier: (now.size ?? 0) < (then.size ?? 0) }
+}
+
+/** A server that returns after a search has more to catch up. */
+function otherSearch({ basis: then }: Measured, { basis: now }: Measured): Change | undefined {
+  const search = ({ hasSearch }: Basis): string => (hasSearch ? 'on' : 'off')
+  const change = replaced('the search for headroom', search(then), search(now))
+  return change && { ...change, isEasier: !now.hasSearch }
+}
+
+function otherLatencyGoal(then: Measured, now: Measured): Change | undefined {
+  const limitOf = ({ figure }: Measured): number => figure.p99LimitMs ?? Infinity
+  const goal = (one: Measured): string =>
+    limitOf(one) === Infinity ? 'none' : formatDuration(limitOf(one))
+  const change = replaced('the goal p99', goal(then), goal(now))
+  return change && { ...change, isEasier: limitOf(now) > limitOf(then) }
 }
 
 /** A value that is not known is taken to be unchanged. */

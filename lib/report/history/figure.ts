@@ -13,6 +13,10 @@ export const figureSchema = z.object({
   offered: z.number().exactOptional(),
   /** Set if the service had not returned at the end, or if too much failed for a p99. The value is a lower bound then. */
   isOpen: z.literal(true).exactOptional(),
+  /** Set for a headroom that may be higher, because something else than the database gave out first. */
+  isAtLeast: z.literal(true).exactOptional(),
+  /** For a headroom: the goal `p99` that it had to meet. */
+  p99LimitMs: z.number().exactOptional(),
   /** The database's own part of a time that lasted until its pods had started again. */
   ownMs: z.number().nonnegative().exactOptional(),
   /** The part of a time that is known to be a wait for AWS, Kubernetes or other workloads. */
@@ -30,13 +34,20 @@ export const figureSchema = z.object({
 })
 export type Figure = z.infer<typeof figureSchema>
 
-export type FigureKind = 'loss' | 'downtime' | 'recovery' | 'latency' | 'errors' | 'longest-outage'
+export type FigureKind =
+  | 'loss'
+  | 'downtime'
+  | 'recovery'
+  | 'latency'
+  | 'errors'
+  | 'longest-outage'
+  | 'headroom'
 
 export function kindOf({ id, unit }: Pick<Figure, 'id' | 'unit'>): FigureKind {
   if (unit === 'writes') return 'loss'
-  if (unit !== 'ms') return 'errors'
   const name = id.slice(id.lastIndexOf('/') + 1)
-  if (name === 'longest-outage') return name
+  if (name === 'longest-outage' || name === 'headroom') return name
+  if (unit !== 'ms') return 'errors'
   if (name.startsWith('p99')) return 'latency'
   return name === 'steady-state' || name.startsWith('catch-up') ? 'recovery' : 'downtime'
 }
@@ -67,6 +78,8 @@ const MARGINS: Readonly<Record<FigureKind, Margins>> = {
   latency: { slow: { amount: 25, share: 2 }, gross: { amount: 250, share: 9 }, hasSpikes: true },
   errors: { slow: { amount: 2, share: 0.5 }, gross: { amount: 10, share: 1 }, hasSpikes: true },
   'longest-outage': { slow: DOUBLED, gross: { amount: 0, share: 4 }, hasSpikes: true },
+  // Two searches agree within 15 %. These margins are falls by that much, and by a third.
+  headroom: { slow: { amount: 0, share: 0.18 }, gross: { amount: 0, share: 0.5 } },
 }
 
 /** The p99 before a fault is only shown. Nothing records whether our own side was busy in that time. */
@@ -77,9 +90,10 @@ export function marginsOf(figure: Figure): Margins {
 }
 
 /** The value on a scale on which more is worse. For a served rate, that is the missing share in percent. */
-export function badness({ id, value, offered }: Figure): number {
+export function badness(figure: Figure): number {
+  const { value, offered } = figure
   if (offered !== undefined) return 100 * (1 - value / offered)
-  return id.endsWith('/longest-outage') ? 1 / (value + 1) : value
+  return ['longest-outage', 'headroom'].includes(kindOf(figure)) ? 1 / (value + 1) : value
 }
 
 export function exceeds(figure: Figure, base: Figure, { amount, share }: Margin): boolean {
@@ -126,6 +140,7 @@ export function withoutWaits(
 export function figureText(figure: Omit<Figure, 'what'>): string {
   const { unit, value, offered, isOpen } = figure
   if (isOpen) return kindOf(figure) === 'latency' ? 'none (over 1 % failed)' : 'until the end'
+  if (figure.isAtLeast) return `at least ${numberText(value)}`
   if (unit === 'ms') return value === 0 ? '0 s' : formatDuration(value)
   if (unit === 'percent') return `${numberText(value)} %`
   return offered === undefined

@@ -23,6 +23,22 @@ export function loadFigures(load: CarriedLoad | undefined, hadDowntime: boolean)
     ...(p99BeforeMs === undefined
       ? []
       : [timeFigure('p99-before', 'p99 before the fault', p99BeforeMs)]),
+    ...headroomFigures(load),
+  ]
+}
+
+function headroomFigures({ headroom }: CarriedLoad): Figure[] {
+  const { carriedPerSecond: value, brokeAtPerSecond, p99LimitMs } = headroom ?? {}
+  if (value === undefined) return []
+  return [
+    {
+      id: 'headroom',
+      what: 'most operations carried a second',
+      unit: 'per-second',
+      value,
+      ...(brokeAtPerSecond === undefined && { isAtLeast: true }),
+      ...(p99LimitMs !== undefined && { p99LimitMs }),
+    },
   ]
 }
 

@@ -33,6 +33,7 @@ const duration = z
 
 const NO_RPO = 'must be 0, or a time like 10s'
 
+const NO_FACTOR = 'must be a number of at least 1, such as 1.5 for half as much again as your rate'
 const NO_P99 = 'must be a time like 50ms or 1.5s'
 
 const service = z
@@ -140,6 +141,8 @@ const database = z.strictObject({
   statements: statementsSchema.exactOptional(),
   /** The operations a second of all zones together, for a test with [your real load](../guides/real-load.md). */
   rate: rateSchema.exactOptional(),
+  /** Searches for [the headroom](../guides/real-load.md#the-headroom), as `--headroom` does. */
+  headroom: z.boolean().exactOptional(),
   /** How much data [fills the database](../guides/real-load.md#the-size) before the first fault, such as `2Gi`. */
   size: z
     .string(SIZE_EXPECTED)
@@ -302,6 +305,8 @@ export const settingsSchema = z.strictObject({
         .string(NO_P99)
         .regex(/^(?!0+(\.0+)?m?s)\d+(\.\d+)?m?s$/, NO_P99)
         .exactOptional(),
+      /** So many times the stated rate must be carried without a zone, such as `1.5`. It turns on the search for [the headroom](../guides/real-load.md#the-headroom). */
+      headroom: z.number(NO_FACTOR).min(1, NO_FACTOR).exactOptional(),
     })
     .exactOptional(),
   /**
@@ -368,6 +373,7 @@ export function accessOf({ databases = {} }: Settings): AccessBySystem {
           copyOf: _copyOf,
           rate: _rate,
           size: _size,
+          headroom: _headroom,
           ...access
         },
       ]) => (Object.keys(access).length === 0 ? [] : [[name, access] as const]),

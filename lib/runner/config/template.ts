@@ -163,6 +163,8 @@ export default defineConfig({
     // p99: '250ms',
     // The time from a heal until the returned servers have all earlier writes.
     // catchUp: '5m',
+    // So many times your rate must be carried without a zone.
+    // headroom: 1.5,
   },
 
   // Risks that no trial can clear, and that you accept. Otherwise such a risk makes the answer unknown.

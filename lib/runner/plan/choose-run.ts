@@ -20,6 +20,7 @@ import type { PlannedRun } from './planned-run.ts'
 import { notesOnLoads } from './check-loads.ts'
 import { notesOnCatchUp } from './catch-up-notes.ts'
 import { notesOnSizes } from './check-sizes.ts'
+import { chooseSearches, withSearchTimes } from './searches.ts'
 import { notesOnLeftOutDatabases } from './suites.ts'
 import { shellWord } from '../../base/std/shell-word.ts'
 import { trialFlags } from '../../base/model/trial-kinds.ts'
@@ -53,9 +54,11 @@ async function newRun(known: readonly ScenarioInfo[], asked: RunRequest): Promis
   const request = existing === undefined ? asked : { ...asked, existing, manifests: {} }
   if (isBare(request) && all.every(({ isSample }) => isSample)) refuseUnreadFiles()
   const { shard } = request
-  const selected = shard ? selectShard(all, shard, choice.answersFor) : all
+  const searches = chooseSearches(all, request)
+  const timed = withSearchTimes(all, searches)
+  const selected = shard ? selectShard(timed, shard, choice.answersFor) : timed
   checkRequired(request.require ?? [], known)
-  const found = await findOptions(request, selected)
+  const found = await findOptions(request, selected, searches)
   return {
     ...found,
     selected,
@@ -115,6 +118,7 @@ async function resumedRun(known: readonly ScenarioInfo[], request: RunRequest): 
   const found = await findOptions(
     { require: kept.require, rate: kept.rate, size: kept.size, ...same, manifests },
     unfinished,
+    kept.searches,
   )
   const options: RunOptions = { ...kept, ...found.options, resumes: summary.runId }
   const difference =
@@ -132,7 +136,10 @@ async function resumedRun(known: readonly ScenarioInfo[], request: RunRequest): 
   }
   return {
     ...found,
-    selected: withHold(answersFirst(unfinished, options.answersFor), options),
+    selected: withSearchTimes(
+      withHold(answersFirst(unfinished, options.answersFor), options),
+      options.searches,
+    ),
     // Another name of the same database must not keep the runs from being merged.
     options: { ...options, ...(existingAsked !== undefined && { existingAsked }) },
     seed: summary.seed,

@@ -50,6 +50,7 @@ import { freeOnLabDisk } from './check-sizes.ts'
 import { notesOnIsolation } from '../preflight/judges/isolation.ts'
 import { notesOnChecks } from './check-costs.ts'
 import { fillRoomOf, roomOfServers } from '../preflight/fill-room.ts'
+import { readAllowedRate } from '../preflight/allowed-rate.ts'
 import { notesOnLabRates, notesOnRates, type PlannedRate, planRates } from './rates.ts'
 import { type PlannedRisk, planRisks } from './risks.ts'
 import { plannedJobs } from './own-changes.ts'
@@ -208,7 +209,19 @@ async function describeOn(
       // EBS has only whole GiB.
       .map(({ bytes }) => Math.ceil(bytes / 2 ** 30))
   const fills = setupsOf(running).map(async (one) => [one, await fillRoomOf(one, options)] as const)
-  const rates = planRates(options, running, volumesOf, new Map(await Promise.all(fills)))
+  const allowed = Object.entries(
+    options.searches && kind !== 'lab' ? foundIn(discoveries) : {},
+  ).map(
+    async ([setup, { name }]) =>
+      [setup, cluster ? await readAllowedRate(cluster, name, zoneCount) : Infinity] as const,
+  )
+  const rates = planRates(
+    options,
+    running,
+    volumesOf,
+    new Map(await Promise.all(fills)),
+    new Map(await Promise.all(allowed)),
+  )
   const cost =
     kind === 'lab' || behind.types === undefined
       ? null

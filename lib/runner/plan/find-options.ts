@@ -1,6 +1,8 @@
 import { hash } from 'node:crypto'
 import { parseSize } from '../../base/model/fill.ts'
 import { optionsOfFlags, type RunOptions } from '../../base/model/run-options.ts'
+import { DEFAULT_RATE } from '../../base/model/rate.ts'
+import { setupOfId } from '../../base/model/run-time.ts'
 import type { ScenarioInfo } from '../../base/model/scenario.ts'
 import { durationMs } from '../../base/std/duration.ts'
 import {
@@ -29,6 +31,7 @@ export interface OptionFlags extends TargetOptions, Omit<Params, 'target'>, Oper
   readonly timeLimit?: number
   readonly parallel?: number
   readonly rate?: number | undefined
+  readonly headroom?: true | undefined
   readonly size?: number | undefined
   readonly sabotage?: string | undefined
 }
@@ -50,12 +53,19 @@ export interface FoundOptions {
 export async function findOptions(
   request: OptionFlags,
   selected: readonly ScenarioInfo[],
+  searches: readonly string[] = [],
 ): Promise<FoundOptions> {
   const { settings = {}, sabotage } = request
   const discoveries = await discoverFor(selected, request)
   const existing = foundIn(discoveries)
   const { databases = {} } = settings
-  const rates = bySetup(selected, (setup) => request.rate ?? databases[setup]?.rate)
+  // A search begins at a stated rate, so the default one counts as that.
+  const toBeginAt = (setup: string): number | undefined =>
+    searches.some((id) => setupOfId(id) === setup) ? DEFAULT_RATE : undefined
+  const rates = bySetup(
+    selected,
+    (setup) => request.rate ?? databases[setup]?.rate ?? toBeginAt(setup),
+  )
   const sizes = bySetup(
     selected,
     (setup) => request.size ?? parseSize(databases[setup]?.size ?? ''),
@@ -90,6 +100,7 @@ export async function findOptions(
     ...(Object.keys(manifests).length > 0 && { manifestsDigest: await digestOf(manifests) }),
     ...(operators && { operators: workloadsOfOperators(operators) }),
     ...(Object.keys(rates).length > 0 && { rates }),
+    ...(searches.length > 0 && { searches }),
     ...(Object.keys(sizes).length > 0 && { sizes }),
     ...(settings.goals && { goals: goalsOf(settings.goals) }),
     ...(settings.accept?.length ? { accept: settings.accept } : {}),
@@ -124,9 +135,10 @@ async function digestOf(manifests: Readonly<Record<string, string>>): Promise<st
   return hash('sha256', texts.toSorted().join('\n'))
 }
 
-function goalsOf({ rto, rpo, p99, catchUp }: NonNullable<Settings['goals']>): Goals {
+function goalsOf({ rto, rpo, p99, catchUp, headroom }: NonNullable<Settings['goals']>): Goals {
   return {
     ...(catchUp === undefined ? {} : { catchUpMs: durationMs(catchUp) }),
+    ...(headroom === undefined ? {} : { headroom }),
     ...(rto === undefined ? {} : { rtoMs: durationMs(rto) }),
     ...(rpo === undefined ? {} : { rpoMs: rpo === 0 ? 0 : durationMs(rpo) }),
     ...(p99 === undefined

@@ -1,7 +1,10 @@
 import { sizeText } from '../../base/model/fill.ts'
+import { SEARCH_MS } from '../../base/model/headroom.ts'
+import { RATE_LIMITS } from '../../base/model/rate-limits.ts'
 import { DEFAULT_RATE_PER_ZONE } from '../../base/model/rate.ts'
 import { estimateRunTime, setupOfId } from '../../base/model/run-time.ts'
 import type { ScenarioInfo } from '../../base/model/scenario.ts'
+import { formatDuration } from '../../base/std/text.ts'
 import type { FillRoom } from '../preflight/fill-room.ts'
 import type { RunOptions } from '../run/records.ts'
 
@@ -9,6 +12,8 @@ import type { RunOptions } from '../run/records.ts'
 export interface PlannedRate {
   readonly setup: string
   readonly perSecond: number
+  /** Set if a scenario searches for headroom: the highest rate that it may send. The sizes allow for that. */
+  readonly highestPerSecond?: number
   /** Requests, answers and replication. */
   readonly crossZoneGib: number
   /** What each server stores of it, with its logs. */
@@ -32,23 +37,29 @@ const SERVERS = 3
 /**
  * @param volumesOf the room of each of a setup's servers, in GiB
  * @param fills by setup
+ * @param allowed the rates that a consent allows, by setup
  */
 export function planRates(
-  { rates = {} }: Pick<RunOptions, 'rates'>,
+  { rates = {}, searches = [] }: Pick<RunOptions, 'rates' | 'searches'>,
   running: readonly ScenarioInfo[],
   volumesOf: (setup: string) => readonly number[],
   fills: ReadonlyMap<string, FillRoom | undefined> = new Map(),
+  allowed: ReadonlyMap<string, number> = new Map(),
 ): PlannedRate[] {
   return Object.entries(rates).flatMap(([setup, perSecond]) => {
     const own = running.filter(({ id }) => setupOfId(id) === setup)
     if (own.length === 0) return []
-    const gibOf = (bytes: number): number =>
-      (estimateRunTime(own).onAwsSeconds * perSecond * bytes) / GIB
+    const searchSeconds = (own.filter(({ id }) => searches.includes(id)).length * SEARCH_MS) / 1000
+    const highest = Math.max(perSecond, Math.min(RATE_LIMITS.most, allowed.get(setup) ?? Infinity))
+    const operations =
+      estimateRunTime(own).onAwsSeconds * perSecond + searchSeconds * (highest - perSecond)
+    const gibOf = (bytes: number): number => (operations * bytes) / GIB
     const volumes = volumesOf(setup)
     const filled = fills.get(setup)
     return {
       setup,
       perSecond,
+      ...(searchSeconds > 0 && { highestPerSecond: highest }),
       crossZoneGib: gibOf(BYTES_PER_OPERATION.crossZone),
       storedGib: gibOf(BYTES_PER_OPERATION.stored),
       ...(filled && { filledGib: filled.onServer / GIB, filledInAllGib: filled.inAll / GIB }),
@@ -64,13 +75,17 @@ export function notesOnRates(
   crossZoneUsd: number,
 ): string[] {
   return rates.flatMap((planned) => {
-    const { setup, perSecond, crossZoneGib, storedGib } = planned
+    const { setup, perSecond, highestPerSecond, crossZoneGib, storedGib } = planned
+    const search =
+      highestPerSecond === undefined
+        ? ''
+        : ` The search for headroom raises that to at most ${highestPerSecond.toLocaleString('en-US')}, for up to ${formatDuration(SEARCH_MS)}.`
     const least = zones * DEFAULT_RATE_PER_ZONE
     const rate = perSecond.toLocaleString('en-US')
     const stored = `Each server stores up to about ${sizeText(storedGib * GIB)} of them, or more with larger rows of your own.`
     const usd = Math.max(0.01, crossZoneGib * crossZoneUsd).toFixed(2)
     return [
-      `The clients of ${setup} send ${rate} operations a second in all${perSecond < least ? `, but ${least} in a trial` : ''}. That is about ${sizeText(crossZoneGib * GIB)} between zones, or ${usd} USD on AWS.`,
+      `The clients of ${setup} send ${rate} operations a second in all${perSecond < least ? `, but ${least} in a trial` : ''}.${search} That is ${search && 'up to '}about ${sizeText(crossZoneGib * GIB)} between zones, or ${usd} USD on AWS.`,
       `${stored} ${fitText(planned)}`,
     ]
   })

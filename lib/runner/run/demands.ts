@@ -9,13 +9,16 @@ export interface Demands extends Pick<RunOptions, 'goals' | 'holdMs' | 'accept'>
   readonly rate?: number | undefined
   /** In bytes. */
   readonly size?: number | undefined
+  /** The goal `headroom`, if the scenario is one that searches. */
+  readonly headroom?: number | undefined
   /** See `checkCatchUp`. */
   readonly catchUp?: CatchUpLimit | undefined
 }
 
 export function demandsOf(
-  options: Pick<RunOptions, 'goals' | 'holdMs' | 'accept' | 'rates' | 'sizes'>,
+  options: Pick<RunOptions, 'goals' | 'holdMs' | 'accept' | 'rates' | 'sizes' | 'searches'>,
   scenarioFile: string,
+  scenarioId = '',
 ): Demands {
   const [setup = ''] = fileStem(scenarioFile).split('/')
   const [rate, size] = [options.rates?.[setup], options.sizes?.[setup]]
@@ -25,7 +28,8 @@ export function demandsOf(
     ...(options.accept?.includes(UNMEASURED_GOALS) && { mayBeUnmeasured: true }),
     ...(options.accept?.includes(NOT_CAUGHT_UP) && { mayLag: true }),
   }
-  return { ...options, rate, size, catchUp }
+  const headroom = options.searches?.includes(scenarioId) ? options.goals?.headroom : undefined
+  return { ...options, rate, size, catchUp, headroom }
 }
 
 /** Whether a run wants to know more of a returning server than that it catches up. */

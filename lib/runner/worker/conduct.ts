@@ -237,7 +237,7 @@ class Collector {
       declaredFaults: withCustomNames(info.options.faults ?? [], customNames),
       faults: this.#faults,
       evidence: this.#evidence,
-      demands: demandsOf(run.options, info.file),
+      demands: demandsOf(run.options, info.file, info.id),
       loads: this.#loads,
       trial: zoneTest?.trial ?? (info.options.eachZone && { survived: null }),
       errors: { body: ended('body'), cleanUp: ended('cleanUp'), spoiled: ended('spoiled') },

@@ -53,7 +53,8 @@ export function measureLoad(
   const taken = during.filter(({ forZone }) => forZone !== undefined)
   const span = [taken, during].map(wholeSecondsOf).find((one) => lengthOf(one) > 0)
   if (!span) return undefined
-  const lengthNs = lengthOf(span) - timeIn(failover && [waitingFor(failover)])(span)
+  const leftOut = [...(failover ? [waitingFor(failover)] : []), ...(load.searches ?? [])]
+  const lengthNs = lengthOf(span) - timeIn(leftOut)(span)
   if (lengthNs <= 0) return undefined
   const answers = sample.of(seen).filter((one) => !('error' in one && isUnrecorded(one)))
   const { bad, due } = shareIn(answers, span, (one) => !isServed(one))

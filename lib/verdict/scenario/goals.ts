@@ -15,6 +15,7 @@ import {
   unmeasured,
   UNMEASURED_GOALS,
 } from '../goals.ts'
+import { checkHeadroom, headroomIn } from '../headroom/goal.ts'
 import type { LoadScope } from '../judge/carried.ts'
 import { STEADY_NS } from '../judge/downtime.ts'
 import { type FaultWindow, faultWindows } from './fault-windows.ts'
@@ -45,8 +46,19 @@ export function judgeGoals(record: Facts): GoalFinding[] {
   })
   return [
     ...measured,
+    ...setBy('goals.headroom', judgeHeadroom(record)),
     ...statedGoals(demands.goals).flatMap((goal) => notMeasured(record, ...goal)),
   ]
+}
+
+function judgeHeadroom({ loads, demands: { headroom: factor, accept } }: Facts): Checked[] {
+  if (factor === undefined) return []
+  const [headroom] = loads.flatMap(({ load }) => headroomIn(load) ?? [])
+  const why = 'underLoad held no fault with steady service at the stated rate'
+  const found = checkHeadroom(headroom, factor, why)
+  if (headroom) return [found]
+  if (accept?.includes(UNMEASURED_GOALS)) return [{ ...found, verdict: 'true' }]
+  return [{ ...found, text: `${found.text} To allow that, set accept: ['${UNMEASURED_GOALS}'].` }]
 }
 
 function setBy(setting: string | undefined, found: readonly GoalFinding[]): GoalFinding[] {

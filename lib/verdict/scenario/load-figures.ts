@@ -1,6 +1,7 @@
 import type { FaultNumbers } from '../../base/model/fault-numbers.ts'
 import { DEFAULT_RTO_MS } from '../../base/model/zone-trial.ts'
 import { measureLoad } from '../checkers/carried-load.ts'
+import { headroomIn } from '../headroom/goal.ts'
 import { GROUPS } from '../judge/operation-groups.ts'
 import { downtime } from '../judge/downtime.ts'
 import { measure } from '../judge/limit.ts'
@@ -30,12 +31,13 @@ export function withLoadFigures(
     if (!found) return fault
     const { window, load } = found
     const carried = measureLoad(load, window.untilHeal, window.takesServers)
+    const headroom = headroomIn(load, window)
     const worstMs = Math.max(
       ...GROUPS.map((kind) => measure(load, downtime(window.ofSpared, kind)).worst),
     )
     return {
       ...fault,
-      ...(carried && { load: carried }),
+      ...(carried && { load: { ...carried, ...(headroom && { headroom }) } }),
       downtimeAtMostMs: worstMs < Infinity ? worstMs : null,
     }
   })

@@ -38,6 +38,8 @@ export interface Ended extends VerdictFields {
 export interface ScenarioDemands {
   readonly goals?: Goals | undefined
   readonly catchUp?: CatchUpLimit | undefined
+  /** The goal `headroom`, if the scenario is one that searches. */
+  readonly headroom?: number | undefined
   readonly accept?: readonly string[] | undefined
 }
 

@@ -1,6 +1,7 @@
 import { type Interruption, isSickZone, type ZoneTrial } from '../../base/model/zone-trial.ts'
 import { measureLoad } from '../checkers/carried-load.ts'
 import type { Checked } from '../checkers/limits.ts'
+import { headroomIn } from '../headroom/goal.ts'
 import { earlyEvictionDoubts } from './early-eviction.ts'
 import { evaluateData } from './evaluate-data.ts'
 import { evaluateUnservedSets } from './unserved-sets.ts'
@@ -54,6 +55,7 @@ export function evaluateClients(facts: ClientsFacts): ClientsVerdict {
     ],
   }
   const load = facts.load && measureLoad(dark.load, loadScopeOf(facts), !isSickZone(plan))
+  const headroom = facts.load && headroomIn(facts.load)
   const darkMs = Math.round((course.dark.untilNs - course.dark.fromNs) / 1e6)
   const cutOffStaleMs = history.staleMs(plan.zone, plan.others, course.dark)
   const measured = (kind: 'writes' | 'reads'): Interruption => ({
@@ -73,7 +75,7 @@ export function evaluateClients(facts: ClientsFacts): ClientsVerdict {
         ? {}
         : { writes: measured('writes'), reads: measured('reads') }),
       ...(loss ? { loss } : {}),
-      ...(load && { load }),
+      ...(load && { load: { ...load, ...(headroom && { headroom }) } }),
       ...(staleReads > 0 ? { staleReads } : {}),
       ...(vanishedWrites > 0 ? { vanishedWrites } : {}),
       ...(cutOffStaleMs > 0 ? { cutOffStaleMs } : {}),

@@ -7,6 +7,7 @@ import { checkLoss, type Goal, nothingToCatchUp, ofApplication, unmeasured } fro
 import { fillingVolume, harmCauses, healedEarlyText, unwatchedVolumes } from '../harm.ts'
 import { evaluateApplication } from './evaluate-application.ts'
 import { evaluateClients } from './evaluate-clients.ts'
+import { evaluateHeadroom } from './evaluate-headroom.ts'
 import { findCauses } from './find-causes.ts'
 import { type Checks, conclusionOf, type Doubt, type Problem } from './findings.ts'
 import { pinnedWriterDoubts } from './pinned-writer.ts'
@@ -22,6 +23,8 @@ export interface TrialVerdict {
   readonly application: Checks | undefined
   /** The figure of each goal. The checks have those that are not met. */
   readonly goals: Readonly<Record<Goal, readonly Checked[]>>
+  /** The same for the goal `headroom`. */
+  readonly headroom: readonly Checked[]
 }
 
 /** The one meaning of "survived", for all databases: docs/concepts/trials.md. */
@@ -31,6 +34,7 @@ export function evaluateTrial(record: TrialRecord): TrialVerdict {
   const { lostServices, notRejoined, harm, restarts = [], displaced = [] } = course
   const second = evaluateSecondFailure(record)
   const back = evaluateReturn(record)
+  const room = evaluateHeadroom(record)
   const database = evaluateClients({
     plan,
     course,
@@ -39,8 +43,8 @@ export function evaluateTrial(record: TrialRecord): TrialVerdict {
     load: clients.load,
     background: clients.background,
     clockUncertaintyNs: clients.end?.clockUncertaintyNs ?? Infinity,
-    problems: [...second.wrong, ...back.wrong],
-    doubts: [...doubtsAbout(record), ...second.unknown, ...back.unknown],
+    problems: [...second.wrong, ...back.wrong, ...room.wrong],
+    doubts: [...doubtsAbout(record), ...second.unknown, ...back.unknown, ...room.unknown],
   })
   const application =
     record.application && evaluateApplication(record.application, record, database)
@@ -103,7 +107,7 @@ export function evaluateTrial(record: TrialRecord): TrialVerdict {
     catchUpMs: back.found,
   }
   const test = { ...before, trial, conditions, risks, newRisks }
-  return { test, database: checks, application, goals }
+  return { test, database: checks, application, goals, headroom: room.found }
 }
 
 /** How the lost servers came back. */

@@ -14,6 +14,7 @@ export interface Problem {
     | 'not-restarted'
     | 'not-rejoined'
     | 'not-caught-up'
+    | 'too-little-headroom'
   readonly text: string
 }
 
@@ -42,6 +43,7 @@ export interface Doubt {
     | 'pods-spared'
     | 'early-eviction'
     | 'no-second-failure'
+    | 'headroom-unknown'
   readonly text: string
 }
 

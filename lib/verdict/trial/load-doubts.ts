@@ -26,6 +26,8 @@ const OF_LOAD: Readonly<Record<Doubt['kind'], boolean>> = {
   'pods-spared': false,
   'early-eviction': false,
   'no-second-failure': false,
+  // It names its cause itself.
+  'headroom-unknown': false,
 }
 
 /** @param kind as a run's folder has it, which may be of another version */

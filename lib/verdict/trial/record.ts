@@ -89,6 +89,8 @@ export interface TrialPlan extends Pick<
   /** The goal `p99`. */
   readonly p99Ms?: number
   readonly catchUp?: CatchUpLimit
+  /** The goal `headroom`, if this trial makes the search. */
+  readonly headroom?: number
   /** Set if the setting `accept` allows a load that is not carried. */
   readonly acceptsErrors?: true
   /** The zone stays dark for at least this long, unless the database has failed already. */

@@ -1,10 +1,7 @@
-import { APPLICATION_RATE_PER_ZONE, DEFAULT_RATE_PER_ZONE } from '../../../base/model/rate.ts'
+import { APPLICATION_RATE_PER_ZONE } from '../../../base/model/rate.ts'
 import { PreflightError } from '../../../base/model/errors.ts'
-import { CONSENT } from '../../../base/model/safety-rules.ts'
-import { orAbsent } from '../../../cluster/kube/client/cluster.ts'
 import type { SendingGate } from '../../../traffic/agent/remote/install-agents.ts'
-import { namesIn } from '../../preflight/consent-lists.ts'
-import { allowedRateOf } from '../../preflight/consent.ts'
+import { readAllowedRate } from '../../preflight/allowed-rate.ts'
 import { rateRefusal } from '../../preflight/judges/existing.ts'
 import type { ScenarioContext } from '../context.ts'
 import { existingOf } from '../deployment/read-setup.ts'
@@ -13,6 +10,11 @@ import { existingOf } from '../deployment/read-setup.ts'
 export interface Sender {
   readonly perSecond: number
   readonly callsApplication: boolean
+}
+
+export interface ConsentGate extends SendingGate {
+  /** The rate to which these clients may rise, beside those that are sending now. */
+  mostPerSecond(): number
 }
 
 /** The clients that are sending now, by their file. The files of a running database run one at a time. */
@@ -27,15 +29,11 @@ const sendersOfFile = new WeakMap<object, Set<Sender>>()
 export async function gateOfConsent(
   { run, state }: ScenarioContext,
   sender: Sender,
-): Promise<SendingGate | undefined> {
+): Promise<ConsentGate | undefined> {
   const database = existingOf(run, state.file)
   if (!database || run.target.kind === 'lab') return undefined
-  const { data = {} } = (await orAbsent(run.cluster.core.readNamespacedConfigMap(CONSENT))) ?? {}
   const zones = run.target.zones.length
-  const allowed = Math.max(
-    allowedRateOf(namesIn(data, 'allowedRates'), database.name),
-    zones * DEFAULT_RATE_PER_ZONE,
-  )
+  const allowed = await readAllowedRate(run.cluster, database.name, zones)
   const refuseExcess = (senders: readonly Sender[]): void => {
     const rate = countedRateOf(senders, zones)
     if (rate <= allowed) return
@@ -52,6 +50,12 @@ export async function gateOfConsent(
       sending.add(sender)
     },
     leave: () => void sending.delete(sender),
+    mostPerSecond: () =>
+      allowed -
+      countedRateOf(
+        [...sending].filter((one) => one !== sender),
+        zones,
+      ),
   }
 }
 

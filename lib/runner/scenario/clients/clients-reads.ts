@@ -4,9 +4,11 @@ import {
   receiptsIn,
   type Schedule,
 } from '../../../base/model/operation.ts'
+import type { Search } from '../../../base/model/headroom.ts'
 import { type BackgroundWrites, type LoadFacts, NO_LOAD_FACTS } from '../../../base/model/rate.ts'
 import type { ZoneHistory } from '../../../traffic/agent/remote/fleet.ts'
 import type { SetRead } from '../../../traffic/workloads/load-plan.ts'
+import { asBackground, withoutSearches } from '../../../verdict/headroom/leave-out.ts'
 import { type BackgroundResult, readBackground, unreadBackground } from './background-reads.ts'
 import { clockUncertaintyNs } from './clock-uncertainty.ts'
 import type { Installed } from './install-clients.ts'
@@ -19,19 +21,22 @@ type Readers = Pick<Installed, 'fleet' | 'load' | 'database' | 'bundled' | 'fact
 export class ClientsReads {
   readonly #readers: Readers
   readonly #nowNs: () => number
+  readonly #searches: () => readonly Search[]
   /** The sets of earlier loads that were read. */
   readonly #otherSets = new Set<string>()
   #background: BackgroundResult | undefined
 
   /** @param nowNs the clients' clock */
-  constructor(readers: Readers, nowNs: () => number) {
+  constructor(readers: Readers, nowNs: () => number, searches: () => readonly Search[] = () => []) {
+    this.#searches = searches
     this.#readers = readers
     this.#nowNs = nowNs
   }
 
   /** All operations that were due until now. One that isn't reported yet has no record. */
   histories(): ZoneHistory[] {
-    const histories = this.#ownHistories()
+    const searches = this.#searches()
+    const histories = mapRecords(this.#ownHistories(), (records) => asBackground(records, searches))
     return this.#hasReceipts ? withReusedReceiptsMissed(histories) : histories
   }
 
@@ -48,12 +53,13 @@ export class ClientsReads {
     servers,
   }: Pick<LoadFacts, 'busy' | 'servers'> = NO_LOAD_FACTS): LoadFacts {
     const logs = this.#readers.fleet.agents.map(({ history }) => history)
-    return {
+    const facts = {
       ...this.#readers.facts,
       ...(servers && { servers: [...servers] }),
       background: logs.flatMap(({ background }) => background.tally.counted),
       busy: [...hostBusy, ...logs.flatMap(({ busy }) => busy)],
     }
+    return withoutSearches(facts, this.#searches())
   }
 
   /** Reads every set of the histories in every zone. */

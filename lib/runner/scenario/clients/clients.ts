@@ -35,6 +35,7 @@ import {
   runNowNs,
 } from './install-clients.ts'
 import { recordLoad } from './record-load.ts'
+import { searchesOf, searchHeadroom, type Senders } from './search-headroom.ts'
 import { awaitedZones } from './spared-zones.ts'
 import { tellLoss } from './measured-loss.ts'
 import type { CheckedClients, LoadNotes, Said } from './checked-clients.ts'
@@ -54,6 +55,7 @@ export class Clients {
   /** @internal */
   readonly said: Said = { claims: [] }
   readonly #isAboutSpeed: boolean
+  readonly #senders: Senders
   #watched: Pick<LoadFacts, 'busy' | 'servers'> | undefined
   /** @internal Set by `stop()`. */
   earlierWrites: CheckedClients['earlierWrites']
@@ -81,11 +83,14 @@ export class Clients {
     })
   }
 
-  private constructor(
-    context: ScenarioContext,
-    { fleet, load, database, places, bundled, kept, facts, isAboutSpeed }: Installed,
-  ) {
-    this.#reads = new ClientsReads({ fleet, load, database, bundled, facts }, () => this.nowNs())
+  private constructor(context: ScenarioContext, installed: Installed) {
+    const { fleet, load, database, places, bundled, kept, isAboutSpeed } = installed
+    this.#senders = installed
+    this.#reads = new ClientsReads(
+      installed,
+      () => this.nowNs(),
+      () => searchesOf(this),
+    )
     this.#bundled = bundled
     this.#isAboutSpeed = isAboutSpeed
     this.context = context
@@ -157,6 +162,11 @@ export class Clients {
     await this.#step(`wait for steady service in ${zones.join(', ')}`, () =>
       untilSteady(this, { zones, of: options.of, limitMs }),
     )
+  }
+
+  /** @internal See `searchHeadroom`. */
+  searchHeadroom(): Promise<void> {
+    return searchHeadroom(this, this.#senders)
   }
 
   /** Begins the phase `after` for a fault that has no heal. */

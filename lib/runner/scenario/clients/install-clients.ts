@@ -5,8 +5,10 @@ import { loginMount } from '../../../traffic/driver/login/login-files.ts'
 import type { OperationAccess } from '../../../traffic/driver/client/access.ts'
 import { dataNameOf } from '../../../base/model/data-name.ts'
 import type { DatabaseAccess } from '../../../base/model/database-access.ts'
+import { SEARCH_MS } from '../../../base/model/headroom.ts'
 import type { ScenarioContext } from '../context.ts'
 import { liveZone } from '../faults/fault-zones.ts'
+import type { Bound } from '../headroom/run-search.ts'
 import { resolveZones } from '../zones.ts'
 import { gateOfConsent } from './allowed-rate.ts'
 import type { CheckedClients } from './checked-clients.ts'
@@ -50,8 +52,13 @@ export interface Installed {
   readonly kept: KeptWrites
   /** Whether the load has a stated or a high rate, or a goal for its latency. */
   readonly isAboutSpeed: boolean
+  /** What bounds the rate of a search for headroom at the moment, besides the clients themselves. */
+  readonly searchLimits: () => Bound[]
   readonly facts: Pick<LoadFacts, 'statedRate' | 'sharesCores' | 'checks'>
 }
+
+const MOST_BY_CONSENT = `That is the most that the consent allows. Its owner can raise "allowedRates".`
+const MOST_BY_IDS = 'The ids of your statements allow no more. Use a wider idType, such as bigint.'
 
 /** Starts an agent in each zone, and makes their schedules. */
 export async function installClients(
@@ -119,15 +126,18 @@ export async function installClients(
     runNowNs: () => runNowNs(context),
   })
   const zones = fleet.agents.map(({ zone }) => zone)
+  const maySearch = rate !== undefined && run.options.searches?.includes(context.control.info.id)
+  const mostOperations = statements ? mostOperationsOf(statements) : undefined
   const load = loadOf(context, params, {
     name: loadName,
     rate: rate && { ...rate, name: nextName() },
+    surgesName: maySearch ? nextName() : undefined,
     zones,
     latestShare,
     onlyReads: ofApplication?.onlyReads,
     hasOwnLoad: file !== false,
     isLimited: gate !== undefined,
-    mostOperations: statements ? mostOperationsOf(statements) : undefined,
+    mostOperations,
   })
   if (statements) {
     // All groups of the background load's sets are alike, so the first shows their size.
@@ -161,7 +171,11 @@ export async function installClients(
   const isAboutSpeed =
     !ofApplication && (isHeavy || rate !== undefined || run.options.goals?.p99Ms !== undefined)
   const places = { agents, healedBefore }
-  return { fleet, bundled, load, database, places, kept, facts, isAboutSpeed }
+  const searchLimits = (): Bound[] => [
+    { value: gate?.mostPerSecond() ?? Infinity, why: MOST_BY_CONSENT },
+    { value: Math.floor((1000 * (mostOperations ?? Infinity)) / SEARCH_MS), why: MOST_BY_IDS },
+  ]
+  return { fleet, bundled, load, database, places, kept, facts, isAboutSpeed, searchLimits }
 }
 
 /** The run's clock to the nanosecond; the timeline rounds it. */

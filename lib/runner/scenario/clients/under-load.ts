@@ -214,7 +214,10 @@ class Load {
   async #hold(time = this.#time): Promise<void> {
     const [clients, notes] = [this.#clients, this.#notes]
     if (!clients.isRunning) return
-    await this.#endHold(await hold(clients, time, notes))
+    const held = await hold(clients, time, notes)
+    // The search comes last, so that it hides no harm that the hold would have shown.
+    if (held.isSteady && notes.downUntilHeal === false) await clients.searchHeadroom()
+    await this.#endHold(held)
   }
 
   /** A hold prolongs the fault for every load that is running, and each must have lasted through it. */

@@ -1,3 +1,4 @@
+import type { Search } from '../../../base/model/headroom.ts'
 import type { Cause } from '../../../base/model/risk.ts'
 import type { VolumeSeries } from '../../../verdict/harm.ts'
 import type { FaultRecord } from './fault-record.ts'
@@ -23,6 +24,8 @@ export interface FaultState {
         isRepaired?: true
       }
     | undefined
+  /** The scenario's search for headroom, with the clients that have made it, and their start on the run's clock. */
+  searched?: { readonly by: object; readonly startedAtMs: number; readonly search: Search }
   /** Set by a trial, which follows `--hold` by its own rules. */
   hasTrial?: true
   /** The watch of the latest fault that could harm a running database. */

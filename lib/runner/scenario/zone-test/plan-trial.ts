@@ -65,7 +65,7 @@ export function planTrial(
   {
     zones,
     review,
-    runOptions: { goals, holdMs = 0, rate, catchUp, accept },
+    runOptions: { goals, holdMs = 0, rate, catchUp, accept, headroom },
     longMs = 0,
     usualHoldMs = 0,
   }: Setting,
@@ -90,6 +90,7 @@ export function planTrial(
     ...(catchUp && { catchUp }),
     ...(accept?.includes(LOAD_NOT_CARRIED) && { acceptsErrors: true }),
     ...(goals?.p99Ms !== undefined && { p99Ms: goals.p99Ms }),
+    ...(headroom !== undefined && { headroom }),
     holdMs: Math.max(
       holdMs,
       longMs,

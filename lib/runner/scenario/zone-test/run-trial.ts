@@ -43,6 +43,8 @@ export interface TrialWorld {
   }>
   /** Causes the plan's second failure, while the zone is dark. */
   failAgain?(): Promise<SecondFailure>
+  /** Searches for the headroom, if the run asks that of this trial. */
+  searchHeadroom?(): Promise<void>
   unavailableData(): Promise<readonly Cause[]>
   diagnose(): Promise<readonly Diagnosis[]>
   lostServices(): Promise<readonly string[]>
@@ -120,6 +122,8 @@ export async function runTrial(
   }
   try {
     world.healing?.(course)
+    // All that is judged of the dark has been seen, so the search can hide nothing.
+    if (!hasFailedInDark) await world.searchHeadroom?.()
     const notRejoined = await fault.heal(hasFailedInDark)
     const rivalPrimaries = world.rivalPrimaries?.()
     if (rivalPrimaries) course = { ...course, rivalPrimaries }

@@ -36,18 +36,20 @@ export function checksOf({ test: { trial }, database, application }: TrialVerdic
 }
 
 /** Lists each stated goal with its figure. The trial's own checks fail or doubt those that are not met. */
-export function goalChecks({ goals }: TrialVerdict, stated: Goals | undefined): Check[] {
+export function goalChecks({ goals, headroom }: TrialVerdict, stated: Goals | undefined): Check[] {
   const found = statedGoals(stated).flatMap(([goal]) => goals[goal])
-  return goalsEvidence(found).map(({ check, verdict, summary, measures = [] }) => [
-    check,
-    MissedGoalError,
-    {
-      wrong: verdict === 'false' ? [summary] : [],
-      unknown: verdict === 'unknown' ? [summary] : [],
-      summary,
-      measures,
-    },
-  ])
+  return goalsEvidence([...found, ...headroom]).map(
+    ({ check, verdict, summary, measures = [] }) => [
+      check,
+      MissedGoalError,
+      {
+        wrong: verdict === 'false' ? [summary] : [],
+        unknown: verdict === 'unknown' ? [summary] : [],
+        summary,
+        measures,
+      },
+    ],
+  )
 }
 
 /** A run of single trials gives no answer, so a trial itself must say what it did to a running database. */

@@ -93,6 +93,7 @@ export const liveSite = {
         context.faultState.returns = undefined
         await Promise.all([clients.stop(), application?.clients.stop()])
       },
+      searchHeadroom: () => clients.searchHeadroom(),
       readAgain: () => clients.readAgain(),
       readBackground: () => clients.readBackground(kept),
       facts: () => clients.loadFacts,

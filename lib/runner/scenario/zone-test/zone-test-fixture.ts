@@ -121,7 +121,7 @@ export abstract class ZoneTestFixture extends ClientsFixture<DatabaseOptions> {
     const { plan, longMs, ...allowed } = await planAllowedTrial(context, name, options, {
       zones: this.#zones,
       review,
-      runOptions: demandsOf(run.options, context.state.file),
+      runOptions: demandsOf(run.options, context.state.file, control.info.id),
       longMs: await this.#longMs(options),
       usualHoldMs: usualHoldMs(review.layouts.now.pods),
     })

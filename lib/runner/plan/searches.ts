@@ -1,0 +1,67 @@
+import { PreflightError } from '../../base/model/errors.ts'
+import { canSearchDuring, SEARCH_MS } from '../../base/model/headroom.ts'
+import { setupOfId } from '../../base/model/run-time.ts'
+import type { ScenarioInfo } from '../../base/model/scenario.ts'
+import { TRIAL_KINDS, trialKindOf } from '../../base/model/trial-kinds.ts'
+import { listOf } from '../../base/std/list-of.ts'
+import type { Settings } from '../config/settings.ts'
+
+/** The flags and settings that bear on a search for headroom. */
+export interface SearchFlags {
+  readonly headroom?: true | undefined
+  readonly rate?: number | undefined
+  readonly settings?: Pick<Settings, 'databases' | 'goals'> | undefined
+}
+
+/**
+ * The ids of the scenarios that search for headroom: one trial of each test of each zone, and every other scenario
+ * with a fault that allows it.
+ *
+ * @throws PreflightError if the flag finds none, or if the goal has no rate that it could be a factor of
+ */
+export function chooseSearches(selected: readonly ScenarioInfo[], flags: SearchFlags): string[] {
+  const { databases = {}, goals } = flags.settings ?? {}
+  const hasGoal = goals?.headroom !== undefined
+  const able = selected.filter(
+    ({ id, options: { faults = [] } }) =>
+      (flags.headroom ?? (hasGoal || databases[setupOfId(id)]?.headroom)) &&
+      faults.some(canSearchDuring),
+  )
+  const searching = able.filter((info) => !info.options.eachZone || info === trialOf(info, able))
+  if (flags.headroom && searching.length === 0) {
+    throw new PreflightError(
+      '--headroom needs a fault that keeps a zone or a node away, and no chosen scenario has one.',
+      { hint: 'Choose the test of each zone, with -f PATH or a filter like cassandra/each-zone.' },
+    )
+  }
+  const setups = new Set(searching.map(({ id }) => setupOfId(id)))
+  const unrated = [...setups].filter((one) => (flags.rate ?? databases[one]?.rate) === undefined)
+  if (hasGoal && unrated.length > 0) {
+    throw new PreflightError(
+      `The goal headroom is a factor of your rate, but none is stated for ${listOf(unrated)}.`,
+      { hint: `Add --rate, or set databases.${unrated[0]}.rate.` },
+    )
+  }
+  return searching.map(({ id }) => id)
+}
+
+/** The first outage is that of the most dangerous zone. */
+function trialOf({ file }: ScenarioInfo, able: readonly ScenarioInfo[]): ScenarioInfo | undefined {
+  const trials = able.filter((info) => info.file === file && info.options.eachZone)
+  return trials.find((info) => trialKindOf(info) === TRIAL_KINDS.outage) ?? trials[0]
+}
+
+/** Adds the longest time of a search to these scenarios' times, from which all estimates are made. */
+export function withSearchTimes(
+  selected: readonly ScenarioInfo[],
+  searches: readonly string[] = [],
+): ScenarioInfo[] {
+  const seconds = SEARCH_MS / 1000
+  return selected.map((info) => {
+    if (!searches.includes(info.id)) return info
+    const longer = { ...info, heldSeconds: (info.heldSeconds ?? 0) + seconds }
+    const { typicalSeconds: declared } = info.options
+    if (declared === undefined) return longer
+    return { ...longer, options: { ...info.options, typicalSeconds: declared + seconds } }
+  })
+}

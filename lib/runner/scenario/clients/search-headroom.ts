@@ -1,0 +1,157 @@
+import { setTimeout as delay } from 'node:timers/promises'
+import { canSearchDuring, type Search } from '../../../base/model/headroom.ts'
+import { MOST_RATE_PER_CLIENT } from '../../../base/model/rate-limits.ts'
+import { STORY } from '../../../base/model/timeline.ts'
+import { offTheClock } from '../../../base/std/deadline.ts'
+import { AgentUnreachable } from '../../../traffic/agent/remote/transport.ts'
+import { msForAWrite } from '../../../traffic/driver/client/operation-client.ts'
+import type { Surge } from '../../../traffic/workloads/surges.ts'
+import { demandedRate } from '../../../verdict/headroom/goal.ts'
+import { lengthOf } from '../../../verdict/judge/span.ts'
+import { hitOf } from '../../../verdict/scenario/hit-zones.ts'
+import { limitInWords, longestHoldMs } from '../../preflight/outage/outage-limit.ts'
+import { type FaultRecord, howEndedEarly } from '../faults/fault-record.ts'
+import { type Bound, runSearch, type SearchPlan, type SearchSite } from '../headroom/run-search.ts'
+import type { CheckedClients } from './checked-clients.ts'
+import type { Installed } from './install-clients.ts'
+import { sparedZones } from './spared-zones.ts'
+
+type RunningClients = Required<
+  Pick<
+    CheckedClients,
+    'context' | 'places' | 'nowNs' | 'recordsSoFar' | 'loadFacts' | 'startedAtMs'
+  >
+>
+export type Senders = Pick<Installed, 'fleet' | 'load' | 'database' | 'searchLimits'>
+
+/** Faults end by themselves after 20 minutes. */
+const LONGEST_FAULT_MS = 17 * 60_000
+/** The load must go on while the servers return. */
+const AFTER_FAULT_MS = 5 * 60_000
+
+/** The scenario's search, on the clock of these clients. Every load that ran then has felt the overload. */
+export function searchesOf(clients: Pick<CheckedClients, 'context' | 'startedAtMs'>): Search[] {
+  const { searched } = clients.context.faultState
+  if (!searched) return []
+  const { by, startedAtMs, search } = searched
+  if (by === clients) return [search]
+  const laterNs = Math.round((startedAtMs - clients.startedAtMs) * 1e6)
+  return [{ fromNs: search.fromNs + laterNs, untilNs: search.untilNs + laterNs }]
+}
+
+/** Searches for the headroom during the open faults, if the run asks for that. A scenario has one search. */
+export async function searchHeadroom(clients: RunningClients, senders: Senders): Promise<void> {
+  const { run, faultState } = clients.context
+  const { surges } = senders.load
+  if (!surges || faultState.searched) return
+  const open = faultState.caused.filter(({ awaitsHeal }) => awaitsHeal)
+  const plan = planSearch(clients, senders, open)
+  if (!plan) return
+  const site = siteOf(clients, senders, plan.zones, open)
+  const keep = (search: Search): void => {
+    faultState.searched = { by: clients, startedAtMs: clients.startedAtMs, search }
+    surges.carriedPerSecond = search.headroom?.carriedPerSecond ?? 0
+  }
+  site.story('The rate now rises in steps, until a limit breaks. That overload is no downtime.')
+  // A scenario's own time limit doesn't know of the search.
+  await run.timeline.span('step', { subject: 'clients', text: 'search for the headroom' }, () =>
+    offTheClock(() => runSearch(site, plan, keep)),
+  )
+}
+
+function planSearch(
+  clients: RunningClients,
+  { load, searchLimits }: Senders,
+  open: readonly FaultRecord[],
+): SearchPlan | undefined {
+  const { statedRate } = clients.loadFacts
+  const { p99Ms, headroom: factor } = clients.context.run.options.goals ?? {}
+  const zones = sparedZones(clients, 'now')
+  const taking = open.filter(({ name, canBeHeld }) => canBeHeld && canSearchDuring(name))
+  if (statedRate === undefined || zones.length === 0 || taking.length === 0) return undefined
+  const all = clients.places.agents.map(({ zone }) => zone)
+  const ofClients = {
+    value: zones.length * MOST_RATE_PER_CLIENT,
+    why: 'That is the most that our clients can send.',
+  }
+  const onOwnClock = (atMs: number): number => (atMs - clients.startedAtMs) * 1e6
+  return {
+    zones,
+    lostZones: all.filter((zone) => taking.some((one) => takesZone(one, zone))),
+    statedRate,
+    ...(p99Ms !== undefined && { p99LimitMs: p99Ms }),
+    goalPerSecond: factor === undefined ? undefined : demandedRate(statedRate, factor),
+    highestPerSecond: lowest([ofClients, ...searchLimits()]),
+    endNs: lowest([
+      {
+        value: (load.plan.durationMs - AFTER_FAULT_MS) * 1e6,
+        why: 'The load of the clients would have ended before the search.',
+      },
+      ...open.map(({ beganAtMs }) => ({
+        value: onOwnClock(beganAtMs + LONGEST_FAULT_MS),
+        why: 'The fault could last no longer. Shorten its hold.',
+      })),
+      ...open.flatMap(({ beganAtMs, limit }) =>
+        limit
+          ? {
+              value: onOwnClock(beganAtMs + longestHoldMs(limit)),
+              why: limitInWords('The fault could last only', limit),
+            }
+          : [],
+      ),
+    ]),
+    msForAWrite: (rate) => msForAWrite(rate / zones.length, all.length / zones.length),
+  }
+}
+
+function takesZone({ name, plan }: FaultRecord, zone: string): boolean {
+  return hitOf({ name, touches: plan.touches }, { zone, node: undefined }) === 'zone'
+}
+
+function lowest(bounds: readonly [Bound, ...Bound[]]): Bound {
+  return bounds.reduce((a, b) => (b.value < a.value ? b : a))
+}
+
+function siteOf(
+  clients: RunningClients,
+  { fleet, load: { surges }, database }: Senders,
+  zones: readonly string[],
+  open: readonly FaultRecord[],
+): SearchSite {
+  const { run, faultState } = clients.context
+  let fromMs = 0
+  const tell = async (surge: Omit<Surge, 'zones' | 'fromMs'>): Promise<boolean> => {
+    if (!surges) return false
+    try {
+      await fleet.surge(surges.plan({ ...surge, zones, fromMs }), database.access)
+      return true
+    } catch (error) {
+      if (error instanceof AgentUnreachable) return false
+      throw error
+    }
+  }
+  return {
+    nowNs: () => clients.nowNs(),
+    sleep: (ms) => delay(ms),
+    // At any stated rate, a server on the lab could borrow the CPU time for a higher one.
+    load: () => ({
+      ...clients.loadFacts,
+      ...(run.target.kind === 'lab' && { sharesCores: true }),
+      logged: clients.recordsSoFar(),
+    }),
+    background: () => clients.loadFacts.background,
+    surge(perSecond, span) {
+      fromMs = span.fromNs / 1e6
+      return tell({ perSecond, durationMs: lengthOf(span) / 1e6 })
+    },
+    endSurge() {
+      // A client ignores an order that is no later than its last one.
+      fromMs += 1
+      return tell({ perSecond: 1, durationMs: 0 })
+    },
+    hasFaultEnded: () =>
+      open.some(({ awaitsHeal }) => !awaitsHeal) ||
+      (faultState.harmWatch?.harm ?? howEndedEarly(open)) !== undefined,
+    story: (text) => run.timeline.emit({ kind: STORY, text }),
+  }
+}
