@@ -83,3 +83,12 @@ test('the last reads are no faster than a load that the consent limits', () => {
   const [first, second] = loadOf(contextOf(), {}, target).lastReads(60_000)[0]!.operations
   expect(second!.dueNs - first!.dueNs).toBe(1e9 / 20)
 })
+
+test('a search may rise only to what the other clients leave of the allowed rate', async () => {
+  const context = contextOf(`${ORDERS.name}:1000`)
+  const gate = await gateOfConsent(context, direct(300))
+  gate?.enter()
+  expect(gate?.mostPerSecond()).toBe(1000)
+  await startAll(context, [direct(250)])
+  expect(gate?.mostPerSecond()).toBe(750)
+})

@@ -1,0 +1,148 @@
+import * as fc from 'fast-check'
+import { expect, test } from 'vitest'
+import { headroomSentences } from '../../../base/wording/headroom-text.ts'
+import { checkHeadroom } from '../../../verdict/headroom/goal.ts'
+import { BEGIN, type Model, searchOn, type Second } from './testing/model-search.ts'
+
+const carries = (rate: number): Model => ({ capacity: () => rate })
+const ratesOf = (seconds: readonly Second[]) => seconds.map(({ rate }) => rate)
+
+test('a search says what two zones carry, and which limit broke', async () => {
+  const found = await searchOn(carries(430))
+  expect(headroomSentences(found)).toEqual([
+    'Without a, the database carries 425 operations a second, which is 1.4 times your 300.',
+    expect.stringMatching(
+      /^It broke at 465: db-1 reached its CPU limit of 2000m: .* over a second/,
+    ),
+  ])
+  expect(found.steps.at(-1)).toMatchObject({ ratePerSecond: 425, isConfirmation: true })
+})
+
+test('at any capacity, it ends within 10 minutes and 10 %, and back at the stated rate', async () => {
+  const cases = fc.record({
+    statedRate: fc.constantFrom(15, 60, 300, 2500),
+    place: fc.double({ min: 0, max: 0.98, noNaN: true }),
+  })
+  const property = fc.asyncProperty(cases, async ({ statedRate, place }) => {
+    const capacity = statedRate * (8900 / statedRate) ** place
+    const found = await searchOn(carries(capacity), { statedRate })
+    const { carriedPerSecond = 0, brokeAtPerSecond = Infinity, seconds, search } = found
+    expect(carriedPerSecond).toBeLessThanOrEqual(capacity * 1.003)
+    expect(brokeAtPerSecond).toBeGreaterThan(capacity)
+    expect(brokeAtPerSecond).toBeLessThanOrEqual(carriedPerSecond * 1.1 + 1e-9)
+    expect(seconds.length - BEGIN).toBeLessThanOrEqual(600)
+    // All overload lies in the time that is left out, and 15 s of the stated rate follow it.
+    const outside = seconds.filter(
+      ({ at }) => at * 1e9 < search.fromNs || at * 1e9 >= search.untilNs,
+    )
+    expect(new Set(ratesOf(outside))).toEqual(new Set([statedRate]))
+    expect(seconds.length - search.untilNs / 1e9).toBeGreaterThanOrEqual(15)
+  })
+  await fc.assert(property, { seed: 1, numRuns: 25 })
+})
+
+test('a rate that holds only for a short step is not the answer', async () => {
+  const found = await searchOn({ capacity: ({ since }) => (since < 25 ? 600 : 500) })
+  expect(found.carriedPerSecond).toBeGreaterThan(450)
+  expect(found.carriedPerSecond).toBeLessThanOrEqual(500)
+  expect(found.brokeAtPerSecond).toBeLessThanOrEqual(550)
+})
+
+test('an outage early in the confirmation spoils it', async () => {
+  const isDown = ({ rate, since }: Second) => rate > 400 && since >= 22 && since < 24
+  const found = await searchOn({ capacity: (second) => (isDown(second) ? 0 : 430) })
+  expect(found.carriedPerSecond).toBeLessThanOrEqual(400)
+})
+
+test('one pause of a server does not halve the answer', async () => {
+  const isPaused = ({ at }: Second) => at >= BEGIN + 10 && at < BEGIN + 13
+  const found = await searchOn({ capacity: (second) => (isPaused(second) ? 0 : 900) })
+  expect(found.carriedPerSecond).toBeGreaterThan(900 / 1.1)
+})
+
+test('the goal p99 limits each step', async () => {
+  const slowing = { ...carries(5000), latencyMs: ({ rate }: Second) => rate / 100 }
+  const found = await searchOn(slowing, { p99LimitMs: 7 })
+  expect(found.carriedPerSecond).toBeGreaterThan(700 / 1.1)
+  expect(found.carriedPerSecond).toBeLessThanOrEqual(700)
+  expect(found.why).toMatch(/^The p99 of .* \(limit: 7.* No server was seen to reach a limit/)
+})
+
+const above = ({ rate }: Second) => rate > 500
+
+test.for<[string, Model, RegExp]>([
+  ['the lab', { ...carries(500), isHostBusy: above }, /The lab's machine had no CPU time/],
+  ['borrowed cores', { ...carries(5000), hasNoCpuLimit: true }, /Set resources.limits.cpu/],
+  [
+    'clients that send too little',
+    { ...carries(5000), sentShare: (second) => (above(second) ? 0.9 : 1) },
+    /Our clients told of only 9\d/,
+  ],
+  [
+    'too few connections',
+    { ...carries(500), isNeverThrottled: true, latencyMs: () => 11 },
+    /too few connections/,
+  ],
+  ['a lost order', { ...carries(5000), isUnreachable: (rate) => rate > 500 }, /could not be told/],
+  ['the end of the fault', { ...carries(5000), faultEndsAt: BEGIN + 40 }, /The fault ended/],
+])('the answer is a lower bound because of %s', async ([, model, why]) => {
+  const found = await searchOn(model)
+  expect(found.carriedPerSecond).toBeLessThanOrEqual(500)
+  expect(headroomSentences(found)).toEqual([
+    expect.stringContaining('carries at least'),
+    expect.stringMatching(why),
+  ])
+  expect(checkHeadroom(found, 2, '').verdict).toBe('unknown')
+})
+
+test('it never sends more than its bound, such as that of a consent', async () => {
+  const found = await searchOn(carries(5000), { highestPerSecond: { value: 777, why: 'No more.' } })
+  expect(Math.max(...ratesOf(found.seconds))).toBe(777)
+  expect(found).toMatchObject({ carriedPerSecond: 777, why: 'No more.' })
+  expect(found.brokeAtPerSecond).toBeUndefined()
+})
+
+test.for([20, 150, 250])('it is over when the fault must end after %i s', async (left) => {
+  const endNs = { value: (BEGIN + left) * 1e9, why: 'Time is up.' }
+  const found = await searchOn(carries(2000), { endNs })
+  expect(found.seconds.length).toBeLessThanOrEqual(BEGIN + left)
+  expect(found.why).toBe('Time is up.')
+})
+
+test('an overload ends at once with its fault', async () => {
+  const { seconds } = await searchOn({ ...carries(5000), faultEndsAt: BEGIN + 10 })
+  expect(seconds.length).toBeLessThanOrEqual(BEGIN + 11)
+})
+
+test('a database that does not carry the stated rate gets no more', async () => {
+  const found = await searchOn(carries(290))
+  expect(Math.max(...ratesOf(found.seconds))).toBe(300)
+  expect(found.search.untilNs).toBe(found.search.fromNs)
+  expect(headroomSentences(found).join(' ')).toMatch(
+    /not measured. The stated rate was not carried/,
+  )
+  expect(checkHeadroom(found, 1, '').verdict).toBe('false')
+})
+
+test('an outage that outlasts the overload by a minute is no longer left out', async () => {
+  let brokenAt = Infinity
+  const found = await searchOn({
+    capacity({ at, rate }) {
+      if (rate > 500) brokenAt = Math.min(brokenAt, at)
+      return at >= brokenAt ? 0 : 500
+    },
+  })
+  expect(found.why).toContain('did not carry the stated one again')
+  expect(found.search.untilNs / 1e9).toBeLessThan(brokenAt + 90)
+  expect(found.seconds.length - found.search.untilNs / 1e9).toBeGreaterThanOrEqual(15)
+})
+
+test.for([
+  [1.4, 'true'],
+  [1.43, 'true'],
+  [1.45, 'false'],
+  [3, 'false'],
+] as const)('a goal of %f for a capacity of 1.433 is %s', async ([factor, verdict]) => {
+  const found = await searchOn(carries(430), { goalPerSecond: Math.round(300 * factor) })
+  expect(checkHeadroom(found, factor, '').verdict).toBe(verdict)
+})
