@@ -15,7 +15,7 @@ import { catchUpSentences, estimateSentences } from '../base/wording/catch-up-te
 import { SIZE_EVIDENCE } from '../base/model/scenario.ts'
 import { loadSentences } from './carried-load.ts'
 import { dataSentences } from './data-sentences.ts'
-import { adviceFor, openResults, overloadAdvice } from './explain.ts'
+import { openResults } from './explain.ts'
 import { type ReceiptsView, receiptsView } from './missed-receipts.ts'
 import { isUnfinished } from './missing-result.ts'
 import { type Opening, openingsOf, worstFault } from './opening.ts'
@@ -28,7 +28,7 @@ import {
   fillingVolumes,
 } from '../base/wording/outage-text.ts'
 
-/** The answer for a database, as the terminal, Markdown and HTML all show it below the heading. */
+/** A table of trials or faults and their findings, as the terminal, Markdown and HTML show them below the overview. */
 export interface AnswerView {
   readonly text: string
   /** The word for a row that passed; default `survived`. */
@@ -38,10 +38,6 @@ export interface AnswerView {
   readonly rows: readonly { readonly outcome: ScenarioOutcome; readonly cells: readonly string[] }[]
   /** The lost writes of a team's own load, for each result that no opening shows. */
   readonly receipts?: readonly ReceiptsView[]
-  readonly causes: readonly AnswerItem[]
-  /** What to do about the results that have no cause. */
-  readonly advice: readonly string[]
-  readonly repeat: string | undefined
   /** The fault that failed, or else the worst one. */
   readonly fault: FaultNumbers | undefined
   /** What else was found. */
@@ -77,31 +73,45 @@ export function headingOf({ verdictText, zoneLoss = [] }: RunSummary): string {
 
 /** Whether an answer has the fix for a cause or for a high risk. */
 export function asksForFix(summary: RunSummary): boolean {
-  return answerViews(summary)
-    .flatMap(({ causes, findings }) => [...causes, ...findings.flatMap(({ items }) => items)])
+  return trialAnswers(summary)
+    .flatMap(({ answer }) => [...causesOf(answer), ...(answer.risks ?? []).map(riskItem)])
     .some(({ fix, isLesser }) => fix && !isLesser)
 }
 
+/** The answer of the zone test for one database. */
+export interface TrialAnswer {
+  readonly answer: ZoneLossAnswer
+  readonly headline: string
+  /** All results of its setup. */
+  readonly results: readonly ScenarioResult[]
+  /** The failed and unknown ones whose reason it tells. */
+  readonly explained: readonly ScenarioResult[]
+  /** The fault that failed, or else the worst one. */
+  readonly fault: FaultNumbers | undefined
+}
+
 /** Empty for a run without the zone test. */
-export function answerViews(summary: RunSummary): AnswerView[] {
-  const { zoneLoss = [] } = summary
-  return zoneLoss.flatMap((answer) => {
-    const { text, headline, rows = [] } = answer
+export function trialAnswers(summary: RunSummary): TrialAnswer[] {
+  return (summary.zoneLoss ?? []).flatMap((answer) => {
+    const { headline } = answer
     if (headline === undefined) return []
-    const hasApplication = rows.some(({ application }) => application)
     const results = summary.results.filter(
       ({ id }) => setupOfId(id) === (answer.setup ?? setupOfId(id)),
     )
     const explained = openResults(results).filter((result) => isExplained(result, answer))
-    // A trial's hint repeats its causes.
-    const advice = explained
-      .filter(({ zoneTest }) => !answer.causes && !zoneTest?.trial.causes.length)
-      .flatMap((result) => adviceFor(result, summary))
-    advice.unshift(...explained.flatMap((result) => overloadAdvice(result, summary) ?? []))
     const failed = results.filter(({ outcome }) => outcome === 'fail')
     const drawn = [failed, explained].find((some) => some.length > 0) ?? results
+    const fault = worstFault(drawn.flatMap(({ numbers = [] }) => numbers))
+    return { answer, headline, results, explained, fault }
+  })
+}
+
+export function answerViews(summary: RunSummary): AnswerView[] {
+  return trialAnswers(summary).map(({ answer, headline, results, explained, fault }, _, all) => {
+    const { rows = [] } = answer
+    const hasApplication = rows.some(({ application }) => application)
     return {
-      text: zoneLoss.length > 1 ? text : text.slice(headline.length).trim(),
+      text: all.length > 1 ? headline : '',
       columns: ['zone', 'fault', ...(hasApplication ? ['clients of'] : []), ...MEASURES],
       rows: lostFirst(rows).flatMap((trial) => rowsOf(trial, hasApplication)),
       receipts: namedReceipts(
@@ -110,12 +120,17 @@ export function answerViews(summary: RunSummary): AnswerView[] {
         ),
         summary,
       ),
-      advice: [...new Set(advice)],
-      repeat: explained.find(({ repeat }) => repeat)?.repeat,
-      fault: worstFault(drawn.flatMap(({ numbers = [] }) => numbers)),
+      fault,
       ...sectionsOf(answer, results),
     }
   })
+}
+
+/** Each cause once, with its fix. */
+export function causesOf(answer: ZoneLossAnswer): AnswerItem[] {
+  const all = [answer, ...lostFirst(answer.rows ?? [])].flatMap((one) => one.causes ?? [])
+  const causes = new Map(all.map((cause) => [cause.reason, cause]))
+  return [...causes.values()].map((cause) => withFix(cause.reason, cause))
 }
 
 /** The tables of lost writes, each with the name of its trial or scenario. */
@@ -132,7 +147,7 @@ export function namedReceipts(
 
 /** The openings of the results that no answer explains. A fault that an answer draws isn't drawn again. */
 export function openingViews(summary: RunSummary): Opening[] {
-  const drawn = new Set(answerViews(summary).map(({ fault }) => fault))
+  const drawn = new Set(trialAnswers(summary).map(({ fault }) => fault))
   return openingsOf(unexplainedResults(summary), summary).map((opening) =>
     drawn.has(opening.fault) ? { ...opening, fault: undefined } : opening,
   )
@@ -208,19 +223,15 @@ function rowOf(
 function sectionsOf(
   answer: ZoneLossAnswer,
   results: readonly ScenarioResult[],
-): Pick<AnswerView, 'causes' | 'findings' | 'background'> {
+): Pick<AnswerView, 'findings' | 'background'> {
   const { risks = [], conditions = [], notTried = [] } = answer
   const rows = lostFirst(answer.rows ?? [])
-  const causes = new Map(
-    [answer, ...rows].flatMap((one) => one.causes ?? []).map((cause) => [cause.reason, cause]),
-  )
   const seen = rows.flatMap((row) => seenIn(row).map((text) => `${trialName(row)}: ${text}`))
   seen.push(...fillingVolumes(rows))
   const plain = (texts: readonly string[]): AnswerItem[] => texts.map((text) => ({ text }))
   const filled = (sections: readonly AnswerSection[]): AnswerSection[] =>
     sections.filter(({ items }) => items.length > 0)
   return {
-    causes: [...causes.values()].map((cause) => withFix(cause.reason, cause)),
     findings: filled([
       { title: 'Also seen', items: plain(seen.filter((text) => !answer.text.includes(text))) },
       {
@@ -231,7 +242,8 @@ function sectionsOf(
       {
         title: 'Catching up',
         items: plain([
-          ...rows.flatMap((trial) =>
+          // The overview tells a single one.
+          ...(rows.length > 1 ? rows : []).flatMap((trial) =>
             catchUpSentences(trial.catchUp).map((text) => `${trialName(trial)}: ${text}`),
           ),
           ...estimateSentences(rows.flatMap(({ catchUp }) => catchUp ?? [])),

@@ -61,6 +61,6 @@ export function overloadSentences(load: CarriedLoad | undefined): string[] {
   ]
 }
 
-function rateText(perSecond: number): string {
+export function rateText(perSecond: number): string {
   return perSecond.toLocaleString('en-US', { maximumFractionDigits: perSecond < 10 ? 1 : 0 })
 }

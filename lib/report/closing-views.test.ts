@@ -117,12 +117,6 @@ test('rows with the same fault name their scenarios', () => {
   expect(view?.rows.map(({ cells: [first] }) => first)).toEqual(['db/outage', 'db/again'])
 })
 
-test('the table says once that the lab has lowered the rate', () => {
-  const rate = { check: 'the rate of the clients', verdict: 'true', summary: 'It was 5.' } as const
-  const [view] = closingViews({ ...summary, results: [{ ...outage, evidence: [rate, rate] }] })
-  expect(view?.text).toMatch(/other zones\. It was 5\.$/)
-})
-
 test('a scenario is named once for a sentence that several of its faults have', () => {
   const item = { check: HOLD_EVIDENCE, verdict: 'true', summary: 'It was ignored.' } as const
   const [view] = closingViews({ ...summary, results: [{ ...outage, evidence: [item, item] }] })
@@ -163,5 +157,5 @@ test('all reports list a goal that was met', () => {
   const item = { check: 'goals', verdict: 'true', summary: '', measures: [measure] } as const
   const run = { ...summary, results: [{ ...outage, evidence: [item] }] }
   for (const report of [toMarkdown(run), toHtml(run, [])])
-    expect(report).toMatch(/db\/outage: Goal met: p99: 5 ms/)
+    expect(report).toMatch(/two zones carry.*Goal met: p99: 5 ms.*safe again/s)
 })

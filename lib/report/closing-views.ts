@@ -1,9 +1,8 @@
-import { HOLD_EVIDENCE, RATE_EVIDENCE, type ScenarioResult } from '../base/model/scenario.ts'
+import { HOLD_EVIDENCE, type ScenarioResult } from '../base/model/scenario.ts'
 import type { RunSummary } from '../base/model/summary.ts'
 import { formatDuration } from '../base/std/text.ts'
 import { DOWNTIME_COLUMNS, downtimeText } from '../base/wording/outage-text.ts'
 import { type AnswerView, namedReceipts } from './answer.ts'
-import { goalSentences } from './goals.ts'
 import { staleItems } from './stale-reads.ts'
 import { faultSummary, type FaultSummaryRow } from './fault-summary.ts'
 import { recoverySentences } from './recovery-text.ts'
@@ -21,16 +20,7 @@ const MOST_ROWS = 12
 export function closingViews(summary: RunSummary): AnswerView[] {
   const rows = faultSummary(summary.results)
   const isShown = rows.length > 0 && rows.length <= MOST_ROWS
-  const rate = summary.results
-    .flatMap(({ evidence }) => evidence)
-    .find(({ check }) => check === RATE_EVIDENCE)
   const untested = [
-    {
-      title: 'Goals',
-      items: itemsOf(summary.results, (result) =>
-        [goalSentences(result).join(' ')].filter(Boolean),
-      ),
-    },
     { title: 'Load', items: itemsOf(summary.results, (result) => statedLoadIn(result, summary)) },
     {
       title: 'Data',
@@ -60,7 +50,7 @@ export function closingViews(summary: RunSummary): AnswerView[] {
       ),
     },
   ]
-  const view = faultsView(rows, rate?.summary)
+  const view = faultsView(rows)
   const findings = [...(isShown ? view.findings : []), ...untested].filter(
     ({ items }) => items.length > 0,
   )
@@ -104,7 +94,7 @@ function itemsOf(
   }))
 }
 
-function faultsView(rows: readonly FaultSummaryRow[], lowerRate: string | undefined): AnswerView {
+function faultsView(rows: readonly FaultSummaryRow[]): AnswerView {
   const isAmbiguous = new Set(rows.map((row) => nameOf(row))).size < rows.length
   const skipped = rows.flatMap((row) =>
     row.skippedBecause === undefined ? [] : { text: `${row.scenario} ${row.skippedBecause}` },
@@ -115,7 +105,7 @@ function faultsView(rows: readonly FaultSummaryRow[], lowerRate: string | undefi
     })),
   )
   return {
-    text: [countText(rows), lowerRate ?? []].flat().join(' '),
+    text: countText(rows),
     passWord: 'passed',
     columns: [
       ...(isAmbiguous ? ['scenario'] : []),
@@ -134,9 +124,6 @@ function faultsView(rows: readonly FaultSummaryRow[], lowerRate: string | undefi
       { title: 'Until the pods were back', items: waits },
       { title: 'Skipped', items: skipped },
     ],
-    causes: [],
-    advice: [],
-    repeat: undefined,
     fault: undefined,
     background: [],
   }

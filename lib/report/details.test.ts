@@ -1,5 +1,4 @@
 import { expect, test } from 'vitest'
-import { withSubstitutes } from '../base/wording/lab-images.ts'
 import { toHtml } from './html.ts'
 import { toJunitXml } from './junit.ts'
 import { summaryLines } from './terminal-lines.ts'
@@ -21,12 +20,4 @@ test("the terminal, the page and JUnit show a failure's details as text", () => 
     expect(toHtml(summary, [])).toContain(`&lt;${part}&gt;`)
     expect(toJunitXml(summary)).toContain(`&lt;${part}&gt;`)
   }
-})
-
-test("the note about the lab's images stands below the heading", () => {
-  const substitutedImages = [{ name: 'mysql:8.4', standsBehind: 'a build' }]
-  const verdictText = withSubstitutes('1 scenario failed', substitutedImages)
-  expect(toHtml({ ...sampleSummary, verdictText, substitutedImages }, [])).toMatch(
-    /<h1>1 scenario failed<\/h1>\s*<p>The lab used its own image in place of mysql:8\.4\.<\/p>/,
-  )
 })

@@ -20,6 +20,7 @@ import { recoveryTime } from './recovery-time.ts'
 import { tenths } from '../base/std/tenths.ts'
 import { zoneMap } from './zone-map.ts'
 import { formatDuration } from '../base/std/text.ts'
+import { headroomSentences } from '../base/wording/headroom-text.ts'
 import { downtimeText } from '../base/wording/outage-text.ts'
 import { type LoadOnRunClock, type ZoneOperations, zoneService } from './zone-service.ts'
 import { holdsOf } from '../base/model/fault-events.ts'
@@ -232,6 +233,7 @@ export function numbersLine(numbers: FaultNumbers): string {
     ...lossSentences(rpo),
     ...zonesSentences('Clients', zones),
     ...loadSentences(numbers.load),
+    ...headroomSentences(numbers.load?.headroom),
     ...zonesSentences("The application's clients", application),
     ...lengthSentences(injected),
     courseText(phases),

@@ -6,6 +6,7 @@ import { faultNumbers, numbersLine } from './fault-numbers.ts'
 import { pictureMarkup } from './html-picture.ts'
 import { mapTable } from './map-table.ts'
 import { cluster, harness, OUTAGE, STORY, ZONE_NODE } from './testing/fault-story-sample.ts'
+import { searchedFault } from './testing/search-sample.ts'
 import type { ServedOperation, ZoneOperations } from './zone-service.ts'
 
 const zones = [
@@ -187,4 +188,19 @@ it('the map shows when a pod was away, if it was back before the heal', () => {
     ['zone', 'before the fault', '10 s into the fault'],
     ['us-east-1a', 'db-0', 'db-0 (not Ready)'],
   ])
+})
+
+it('slow answers are not drawn as served, and a search neither as served nor as down', () => {
+  const fault = searchedFault()
+  const { searches, clients } = fault.picture!
+  const { served, late, unserved } = clients[0]!
+  expect(searches).toEqual([{ fromMs: 12_000, untilMs: 28_000 }])
+  // The picture begins at 5 s, and has a bucket for each second.
+  expect(late?.slice(8, 14)).toEqual([0, 10, 10, 10, 10, 0])
+  expect(new Set([...served.slice(17, 33), ...unserved.slice(17, 33)])).toEqual(new Set([0]))
+  const page = String(pictureMarkup(fault))
+  const drawn = (name: string) => new RegExp(`class="${name}"\\s+d="([^"]*)`).exec(page)?.[1]
+  expect(drawn('late')).toContain('M9 100v-92')
+  expect(drawn('served')).not.toContain('M9 ')
+  expect(page).toMatch(/<i\s+class="search"[^]*search for headroom/)
 })

@@ -4,6 +4,7 @@ import { ownPodsIn, type FaultStory, type StoryOf } from './fault-story.ts'
 import { isUnrecorded } from '../base/model/operation.ts'
 import { countOf } from '../verdict/judge/counting.ts'
 import { latencyMs } from '../verdict/judge/carried.ts'
+import { SLOW_NS } from '../verdict/judge/outage.ts'
 import type { LoadOnRunClock, ZoneOperations } from './zone-service.ts'
 
 /** With this many buckets, a report stays small, and a bar visible on a phone. */
@@ -73,6 +74,9 @@ export function faultPicture(
   const all = [...faultLanes(story, fromMs, of, things), ...things]
   const lanes = inOrder(all, of).slice(0, MAX_LANES)
   const since = (ms: number): number => Math.round(ms - startedAtMs)
+  const searches = searchesIn(load)
+    .filter((search) => search.fromMs < pictureEndMs && search.untilMs > fromMs)
+    .map((search) => ({ fromMs: since(search.fromMs), untilMs: since(search.untilMs) }))
   return {
     fromMs: since(fromMs),
     untilMs: since(pictureEndMs),
@@ -82,12 +86,22 @@ export function faultPicture(
     ...(application && {
       application: application.map((zone) => servedOver(zone, { fromMs, bucketMs, buckets })),
     }),
+    ...(searches.length > 0 && { searches }),
     lanes: lanes.map((lane) => ({
       ...lane,
       states: lane.states.map(({ atMs, state }) => ({ atMs: since(atMs), state })),
     })),
     omitted: all.length - lanes.length,
   }
+}
+
+/** On the run's clock. */
+function searchesIn(load: LoadOnRunClock | undefined): NonNullable<FaultPicture['searches']> {
+  if (!load) return []
+  return (load.facts.searches ?? []).map(({ fromNs, untilNs }) => ({
+    fromMs: load.startsAtMs + fromNs / 1e6,
+    untilMs: load.startsAtMs + untilNs / 1e6,
+  }))
 }
 
 function servedOver(
@@ -113,15 +127,20 @@ function servedOver(
     return {
       served: countOf(served),
       unserved: countOf(operationsThen) - countOf(served),
+      late: countOf(
+        served.filter((one) => one.doneNs - one.dueNs > SLOW_NS || ('stale' in one && one.stale)),
+      ),
       unrecorded: operationsThen.filter((one) => 'error' in one && isUnrecorded(one)).length,
       p99Ms: served.length === 0 ? null : Math.round(latencyMs(served, 0.99)),
     }
   })
   const unrecorded = each.map((bucket) => bucket.unrecorded)
+  const late = each.map((bucket) => bucket.late)
   return {
     zone,
     served: each.map(({ served }) => served),
     unserved: each.map(({ unserved }) => unserved),
+    ...(late.some((count) => count > 0) && { late }),
     ...(unrecorded.some((count) => count > 0) && { unrecorded }),
     p99Ms: each.map(({ p99Ms }) => p99Ms),
   }

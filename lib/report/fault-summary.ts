@@ -55,7 +55,7 @@ export function faultSummary(results: readonly ScenarioResult[]): FaultSummaryRo
   })
 }
 
-function measured(numbers: FaultNumbers): Omit<FaultSummaryRow, 'scenario' | 'outcome'> {
+export function measured(numbers: FaultNumbers): Omit<FaultSummaryRow, 'scenario' | 'outcome'> {
   const { injected = [], rpo, phases, recovery } = numbers
   const hit = injected.flatMap(({ zones }) => zones)
   const clients = numbers.zones.length > 0 ? numbers.zones : (numbers.application ?? [])

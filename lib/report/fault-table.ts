@@ -2,6 +2,7 @@ import { returnSentences } from '../base/wording/catch-up-text.ts'
 import type { FaultNumbers, ZoneService } from '../base/model/fault-numbers.ts'
 import { listOf } from '../base/std/list-of.ts'
 import { cutLine } from '../base/std/text.ts'
+import { headroomSentences } from '../base/wording/headroom-text.ts'
 import { DOWNTIME_COLUMNS } from '../base/wording/outage-text.ts'
 import { loadSentences } from './carried-load.ts'
 import {
@@ -46,6 +47,7 @@ export function faultTable(
       ...unmeasuredSentences({ zones, application }),
       ...lossSentences(rpo),
       ...loadSentences(load),
+      ...headroomSentences(load?.headroom),
       ...shutdownSentences(injected),
       ...lengthSentences(injected),
       courseText(phases),

@@ -7,6 +7,7 @@ import { ASYNC, summaryOf, tried } from '../../test/benches/zone-trials.ts'
 import type { ZoneTrial } from '../base/model/zone-trial.ts'
 import { needsTool } from '../base/std/testing/needs-tool.ts'
 import { toHtml } from './html.ts'
+import { overviews } from './overview.ts'
 import { openTab } from './testing/chromium.ts'
 import { MARKUP, redResult, redSummary, redTimeline } from './testing/red-night.ts'
 
@@ -17,6 +18,7 @@ function answered(trial: Partial<ZoneTrial>) {
   return summaryOf([{ ...tried('outage-1', 'us-east-1a', trial), reason, numbers, repeat }])
 }
 
+const QUESTIONS = overviews(redSummary)[0]!.answers.map(({ question }) => question)
 const REPEAT = '--seed 4242'
 const majority = {
   id: 'majority-in-one-zone',
@@ -35,7 +37,7 @@ const PAGES = {
   ],
   "a user's scenario": [
     redSummary,
-    ['With us-east-1a without power, writes stopped', 'at most 10.0 s', 'Add a failover', REPEAT],
+    ['With us-east-1a without power, writes stopped', 'limit: 10.0 s', 'Add a failover', REPEAT],
   ],
   'lost writes': [
     answered({
@@ -97,7 +99,7 @@ test.runIf(needsTool('chromium'))(
           mobile: false,
         })
         const look = Object(await tab.evaluate(LOOK))
-        const missing = parts.filter((part) => !look.text.includes(part))
+        const missing = [...QUESTIONS, ...parts].filter((part) => !look.text.includes(part))
         expect({ name, width, missing, ...look }).toMatchObject({
           name,
           width,

@@ -1,3 +1,4 @@
+import { RATE_EVIDENCE } from '../base/model/scenario.ts'
 import type { RunSummary } from '../base/model/summary.ts'
 import { withSubstitutes } from '../base/wording/lab-images.ts'
 import { samplesLeftOutNote } from '../base/wording/samples.ts'
@@ -5,9 +6,20 @@ import { headingOf } from './answer.ts'
 
 /** The result alone, and the notes that belong below it. */
 export function headingAndNotes(summary: RunSummary): { heading: string; notes: string[] } {
-  const whole = headingOf(summary)
-  const added = withSubstitutes('', summary.substitutedImages)
   const notes = summary.samplesLeftOut ? [samplesLeftOutNote(summary.samplesLeftOut)] : []
-  if (added === '' || !whole.includes(added)) return { heading: whole, notes }
-  return { heading: whole.replace(added, ''), notes: [`${added.slice('. '.length)}.`, ...notes] }
+  return { heading: withoutLabRemark(headingOf(summary)), notes }
+}
+
+/** A verdict's text without the sentence on the lab's images, which `labRemarks` tells. */
+export function withoutLabRemark(text: string): string {
+  return text.replaceAll(/\. The lab used its own images? in place of .*?(?=\. |\.?$)/g, '')
+}
+
+/** What the lab has done differently. Each report tells it last. */
+export function labRemarks({ substitutedImages, results }: RunSummary): string[] {
+  const images = withSubstitutes('.', substitutedImages).slice('. '.length)
+  const rate = results
+    .flatMap(({ evidence }) => evidence)
+    .find((one) => one.check === RATE_EVIDENCE)
+  return [images, rate?.summary ?? ''].filter(Boolean)
 }

@@ -1,16 +1,15 @@
 import { type AnswerItem, type AnswerSection, type AnswerView, backgroundText } from './answer.ts'
-import { nextSteps, receiptsMarkup } from './html-open.ts'
+import { receiptsMarkup } from './html-open.ts'
 import { html, type Markup } from './markup.ts'
 
 const WORDS = { pass: 'survived', fail: 'failed', unknown: 'unknown', skipped: 'skipped' } as const
 
-/** The answer for one database. */
+/** A table of trials or faults, and what else they have found. */
 export function answerMarkup(view: AnswerView): Markup {
-  const { text, rows, receipts = [], causes, findings, background } = view
+  const { text, rows, receipts = [], findings, background } = view
   return html`<section class="answer">
     <p class="headline">${text}</p>
     ${rows.length === 0 ? undefined : table(view)} ${receipts.map(receiptsMarkup)}
-    ${nextSteps(view, causes.length === 0 ? undefined : sectionMarkup({ title: 'Cause', items: causes }))}
     ${findings.map(sectionMarkup)}
     ${
       background.length === 0
@@ -26,7 +25,7 @@ export function answerMarkup(view: AnswerView): Markup {
 function sectionMarkup({ title, items }: AnswerSection): Markup {
   return html`<h4>${title}</h4>
     <ul>
-      ${items.map(itemMarkup)}
+      ${items.map((item) => html`<li>${itemContent(item)}</li>`)}
     </ul>`
 }
 
@@ -48,9 +47,7 @@ function table({ columns, rows, passWord = WORDS.pass }: AnswerView): Markup {
   </div>`
 }
 
-function itemMarkup({ text, fix, code }: AnswerItem): Markup {
-  return html`<li>
-    ${text} ${fix === undefined ? undefined : html`<p><b>Fix:</b> ${fix}</p>`}
-    ${code === undefined ? undefined : html`<pre>${code}</pre>`}
-  </li>`
+export function itemContent({ text, fix, code }: AnswerItem): Markup {
+  return html`${text} ${fix === undefined ? undefined : html`<p><b>Fix:</b> ${fix}</p>`}
+  ${code === undefined ? undefined : html`<pre>${code}</pre>`}`
 }

@@ -1,5 +1,6 @@
 import type { FaultNumbers, FaultPhase } from '../base/model/fault-numbers.ts'
 import { PHASE_WORDS } from './fault-numbers.ts'
+import { headroomMarkup } from './html-headroom.ts'
 import { mapMarkup } from './html-map.ts'
 import { pictureMarkup } from './html-picture.ts'
 import { html, type Markup } from './markup.ts'
@@ -19,7 +20,7 @@ export function numbersMarkup(all: readonly FaultNumbers[]): Markup | undefined 
     ${all.map(
       (numbers, at) =>
         html`${figures(faultTable(numbers, at, all))} ${pictureMarkup(numbers)}
-          ${mapMarkup(numbers.map)}
+          ${headroomMarkup(numbers.load?.headroom)} ${mapMarkup(numbers.map)}
           <details>
             <summary>Step by step</summary>
             ${phasesTable(numbers.phases)}

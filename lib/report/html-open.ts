@@ -1,13 +1,11 @@
 import { type ScenarioResult, type Measure, whatText } from '../base/model/scenario.ts'
-import type { RunSummary } from '../base/model/summary.ts'
+import type { FaultNumbers } from '../base/model/fault-numbers.ts'
 import { slug } from '../base/std/ids.ts'
-import { type AnswerView, answerViews, openingViews } from './answer.ts'
 import { mapMarkup } from './html-map.ts'
 import { pictureMarkup } from './html-picture.ts'
-import { faultsText } from './injected-faults.ts'
 import { html, type Markup } from './markup.ts'
 import type { ReceiptsView } from './missed-receipts.ts'
-import { type Table, worstFault } from './opening.ts'
+import type { Opening, Table } from './opening.ts'
 import { cutLine } from '../base/std/text.ts'
 
 const REASON_LIMIT = 400
@@ -19,10 +17,16 @@ export function anchorOf({ id }: Pick<ScenarioResult, 'id'>): string {
   return slug(id)
 }
 
-/** The failed and unknown scenarios. If there are none and no answer, the picture of the worst fault. */
-export function openScenarios(summary: RunSummary): Markup | undefined {
-  const open = openingViews(summary)
-  if (open.length === 0) return answerViews(summary).length === 0 ? worstOfRun(summary) : undefined
+/**
+ * The failed and unknown scenarios.
+ *
+ * @param drawn the faults that the page has drawn already
+ */
+export function openScenarios(
+  open: readonly Opening[],
+  drawn: readonly (FaultNumbers | undefined)[],
+): Markup | undefined {
+  if (open.length === 0) return undefined
   return html`<section>
     ${open.map(({ result, headline, more, receipts, figures, fault, ...next }, at) => {
       return html`<div class="card ${result.outcome}">
@@ -36,48 +40,32 @@ export function openScenarios(summary: RunSummary): Markup | undefined {
           <b class="headline">${cutLine(headline, REASON_LIMIT)}</b> ${cutLine(more, REASON_LIMIT)}
         </p>
         ${receiptsMarkup(receipts)} ${figuresMarkup(figures)}
-        ${nextSteps({ ...next, fault: at < MOST_PICTURES ? fault : undefined })}
+        ${nextSteps({ ...next, fault: at < MOST_PICTURES && !drawn.includes(fault) ? fault : undefined })}
       </div>`
     })}
   </section>`
 }
 
-function worstOfRun({ results }: RunSummary): Markup | undefined {
-  const fault = worstFault(results.flatMap(({ numbers = [] }) => numbers))
-  const result = results.find(({ numbers = [] }) => fault && numbers.includes(fault))
-  if (!fault || !result) return undefined
-  const what = faultsText(fault)
-  return html`<section class="card">
-    <p>
-      The worst fault was in
-      <a href="#${anchorOf(result)}">${result.id}</a>${what && `, with ${what}`}.
-    </p>
-    ${nextSteps({ advice: [], repeat: undefined, fault })}
-  </section>`
-}
-
 /** What to do and the map of the zones, beside the picture of the fault. */
-export function nextSteps(
-  { advice, repeat, fault }: Pick<AnswerView, 'advice' | 'repeat' | 'fault'>,
-  causes?: Markup,
-): Markup {
+function nextSteps({
+  advice,
+  repeat,
+  fault,
+}: Pick<Opening, 'advice' | 'repeat' | 'fault'>): Markup {
   const picture = fault && pictureMarkup(fault, { isBrief: true })
-  const map = mapMarkup(fault?.map)
-  const hasRoom = causes === undefined
   return html`<div class="${picture && 'beside'}">
     <div>
-      ${causes} ${advice.map((line) => html`<p class="hint">${line}</p>`)}
-      ${
-        repeat === undefined
-          ? undefined
-          : html`<h4>To repeat it</h4>
-              <pre class="repeat">
-${repeat.split(/(?<= )/).map((word) => html`<span>${word}</span>`)}</pre>`
-      }
-      ${hasRoom ? map : undefined}
+      ${advice.map((line) => html`<p class="hint">${line}</p>`)} ${repeatMarkup(repeat)}
+      ${mapMarkup(fault?.map)}
     </div>
-    <div>${picture} ${hasRoom ? undefined : map}</div>
+    <div>${picture}</div>
   </div>`
+}
+
+export function repeatMarkup(repeat: string | undefined): Markup | undefined {
+  if (repeat === undefined) return undefined
+  return html`<h4>To repeat it</h4>
+    <pre class="repeat">${repeat.split(/(?<= )/).map((word) => html`<span>${word}</span>`)}</pre>`
 }
 
 export function receiptsMarkup(view: ReceiptsView | undefined): Markup | undefined {

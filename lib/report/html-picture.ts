@@ -4,7 +4,6 @@ import type {
   InjectedFault,
   Lane,
   LaneState,
-  Served,
   ZoneService,
 } from '../base/model/fault-numbers.ts'
 import { downtimeNote, hadDowntime, shareText } from './fault-numbers.ts'
@@ -81,7 +80,7 @@ export function pictureMarkup(
   const style = `--broken:${at(0)}%;--healed:${at(healedMs)}%;--well:${wellAt}%`
   return html`<figure class="picture" style="${style}">
     ${row({
-      name: keyOf([...picture.clients, ...(picture.application ?? [])]),
+      name: keyOf(picture),
       track: html`<b style="left:${at(0)}%">▼ fault</b>`,
       className: 'axis',
     })}
@@ -98,11 +97,15 @@ export function pictureMarkup(
   </figure>`
 }
 
-function keyOf(clients: readonly Served[]): Markup | string {
+function keyOf({ application = [], searches, ...picture }: FaultPicture): Markup | string {
+  const clients = [...picture.clients, ...application]
   if (clients.length === 0) return ''
   const hasUnrecorded = clients.some(({ unrecorded }) => unrecorded)
+  const hasLate = clients.some(({ late }) => late)
   return html`<small class="key"
     ><b class="wait"></b> served <b class="stripes"></b> not served
+    ${hasLate ? html`<span><b class="late"></b> over 1 s, or stale</span>` : undefined}
+    ${searches && html`<span><b class="search"></b> search for headroom</span>`}
     ${hasUnrecorded ? html`<span><b class="unrecorded"></b> not measured</span>` : undefined}</small
   >`
 }
@@ -155,11 +158,19 @@ function ticksOf(untilMs: number): (readonly [number, string])[] {
 
 /** All zones on the same scales: requests from 0, latency in powers of ten. */
 function clientRows(
-  { clients, bucketMs }: FaultPicture,
+  picture: FaultPicture,
   zones: readonly ZoneService[],
   what: string,
   isBrief: boolean,
 ): Markup[] {
+  const { clients, bucketMs, searches = [] } = picture
+  const at = scaleOf(picture)
+  const searched = searches.map(
+    ({ fromMs, untilMs }) =>
+      html`<i class="search" style="left:${at(fromMs)}%;width:${at(untilMs) - at(fromMs)}%"
+        ><span>search for headroom</span></i
+      >`,
+  )
   const due = clients.flatMap(({ served, unserved }) =>
     served.map((ok, i) => ok + (unserved[i] ?? 0)),
   )
@@ -168,10 +179,11 @@ function clientRows(
     Math.log10(Math.max(10, ...clients.flatMap(({ p99Ms }) => p99Ms.map((ms) => ms ?? 0)))),
   )
   const perSecond = Math.round((most / bucketMs) * 10_000) / 10
-  return clients.map(({ zone, served, unserved, unrecorded = [], p99Ms }) => {
+  return clients.map(({ zone, served, unserved, late = [], unrecorded = [], p99Ms }) => {
     const height = (count = 0): number => (count / most) * FULL
     const numbers = zones.find((one) => one.zone === zone)
     const failures = unserved.map((count, i) => count - (unrecorded[i] ?? 0))
+    const prompt = served.map((count, i) => count - (late[i] ?? 0))
     const failed = failures.map((count, i): Bar => [height(served[i]), height(count)])
     const unknown = unrecorded.map((count, i): Bar => [
       height(served[i]) + height(failures[i]),
@@ -183,11 +195,14 @@ function clientRows(
     ])
     return html`${row({
       name: html`<b>${zone}</b> <small>${what}, up to ${perSecond}/s</small>`,
-      track: chart(served.length, {
-        served: bars(served.map((count) => [0, height(count)])),
+      track: html`${searched}${chart(served.length, {
+        served: bars(prompt.map((count) => [0, height(count)])),
+        ...(late.length > 0 && {
+          late: bars(late.map((count, i) => [height(prompt[i]), height(count)])),
+        }),
         unserved: bars(failed, STRIPE),
         ...(unknown.length > 0 && { unrecorded: bars(unknown) }),
-      }),
+      })}`,
       className: 'requests',
       ...(numbers && {
         note: serviceNote(numbers),

@@ -40,6 +40,17 @@ pre { margin: .5rem 0 0; padding: .6rem; overflow-x: auto; white-space: pre-wrap
 .word.pass, .true .mark { color: var(--pass); } .word.fail, .false .mark { color: var(--fail); }
 .word.unknown, .unknown .mark { color: var(--unknown); } .word.skipped { color: var(--skipped); }
 .headline { font-weight: 600; }
+.overview { margin: .5rem 0 1rem; } .overview h2 { margin-top: 1rem; }
+.overview dl { margin: 0; font-size: .9rem; line-height: 1.35; }
+.overview dl > div { padding: .3rem 0; border-top: 1px solid var(--line); }
+.overview dt { font-weight: 700; } .overview dd { margin: 0; } .overview dd p { margin: .1rem 0; }
+.overview dd.skipped { color: var(--soft); font-style: italic; } .overview dd .word { font-style: normal; }
+.headroom { margin: .5rem 0; } .headroom figcaption span { margin-right: .2rem; }
+.headroom svg { display: block; width: 100%; max-width: 32rem; margin-top: .3rem; font-size: 10px; fill: var(--soft); }
+.headroom .grid { stroke: var(--line); } .headroom .rule { stroke: var(--soft); stroke-dasharray: 1 2; }
+.headroom polyline { fill: none; stroke: var(--step); stroke-width: 1.5; } .headroom .median { stroke-dasharray: 4 3; }
+.point { font-size: 12px; font-weight: 700; text-anchor: middle; dominant-baseline: central; }
+.point.true { fill: var(--pass); } .point.false { fill: var(--fail); } .point.unknown { fill: var(--unknown); }
 .beside { display: grid; grid-template-columns: minmax(0, 2fr) minmax(0, 3fr); gap: 0 1.5rem; align-items: start; }
 .beside li, .beside .hint { font-size: .9rem; line-height: 1.4; } .beside h4 { margin-top: .5rem; }
 .beside pre { margin: .2rem 0; padding: .35rem .6rem; } .repeat { user-select: all; }
@@ -118,6 +129,9 @@ table.data { width: auto; margin: .1rem 0 .3rem; }
 .picture i[style*="width"] { white-space: normal; } .picture i span { display: inline-block; white-space: nowrap; text-indent: 0; }
 .picture i[style*="width"]::before { content: ""; display: inline-block; height: 100%; vertical-align: top; }
 .picture i.ready { background: linear-gradient(var(--pass), var(--pass)) center / 100% 2px no-repeat; }
+.picture .late { opacity: .6; }
+.picture i.search, .key .search { background: var(--ground); border: 1px dashed var(--soft); color: var(--soft); }
+.picture i.search { text-align: center; } .picture i.search span { white-space: normal; max-width: calc(100% - .5rem); }
 .picture i.absent { background: none; }
 .picture i.pending, .picture i.starting { background: var(--card); color: inherit;
   border: 2px dashed var(--unknown); line-height: 1; }
@@ -153,7 +167,7 @@ ${['pass', 'fail', 'unknown', 'skipped', 'worse', 'flaky'].map((kind) => `main:h
   .numbers td, .numbers th { padding-right: .35rem; font-size: .8rem; }
   .controls { position: static; } .nights i, .spark i { width: 2px; }
   .entry > summary { grid-template-columns: 1fr auto; } .entry > summary .name { grid-area: 2 / 1 / 3 / 3; }
-  .picture .lane, .beside .picture .lane { grid-template-columns: 1fr auto; padding-top: .2rem; }
+  .picture .lane, .beside .picture .lane { grid-template-columns: 1fr fit-content(55%); padding-top: .2rem; }
   .picture .track { grid-area: 2 / 1 / 3 / 3; }
   th { white-space: normal; }
   .counts { grid-template-columns: repeat(2, 1fr); }

@@ -64,7 +64,7 @@ describe('toHtml', () => {
       .replaceAll(/\s+/g, ' ')
       .trim()
     expect(words).toMatch(
-      /^failed cassandra\/cordon\/pending · a deleted pod stays .* 1 of 23 acknowledged rows is missing: .* where what measured limit us-east-1b longest gap 61\.2 s at most 5\.0 s Look at commitlog_sync/,
+      /^Did it survive\? .* cassandra\/cordon\/pending: 1 of 23 acknowledged rows is missing: .* Look at commitlog_sync.* failed cassandra\/cordon\/pending · a deleted pod stays .* where what measured limit us-east-1b longest gap 61\.2 s at most 5\.0 s/,
     )
     // Values within their limit are only in the card, below the broken ones.
     expect(words).not.toContain('1.6 s')

@@ -21,7 +21,9 @@ import { otherRunOf, triesText } from './parts.ts'
 import { pairSpans, type Span } from './spans.ts'
 import { slug } from '../base/std/ids.ts'
 import { boundText, formatDuration } from '../base/std/text.ts'
-import { headingAndNotes } from './heading.ts'
+import { headingAndNotes, labRemarks } from './heading.ts'
+import { overviewMarkup } from './html-overview.ts'
+import { furtherOpenings, overviews } from './overview.ts'
 import { detailsMarkup } from './html-details.ts'
 
 const OUTCOMES: readonly ScenarioOutcome[] = ['pass', 'fail', 'unknown', 'skipped']
@@ -56,8 +58,7 @@ export function toHtml(
         </style>
       </head>
       <body>
-        ${header(summary)} ${problems(summary)} ${answerViews(summary).map(answerMarkup)}
-        ${openScenarios(summary)} ${closingViews(summary).map(answerMarkup)} ${runFacts(summary)}
+        ${header(summary)} ${problems(summary)} ${opening(summary)} ${runFacts(summary)}
         ${trendMarkup(trend)}
         <main>
           <h2>Scenarios</h2>
@@ -102,6 +103,15 @@ function header(summary: RunSummary): Markup {
     ${notes.map((note) => html`<p>${note}</p>`)}
     ${summary.sabotage === undefined ? undefined : html`<p>It ran with the planted defect ${summary.sabotage}.</p>`}
   </header>`
+}
+
+/** The six answers, what stands behind them, and the remarks about the lab. */
+function opening(summary: RunSummary): Markup {
+  const all = overviews(summary)
+  const drawn = all.map(({ fault }) => fault)
+  return html`${all.map(overviewMarkup)} ${answerViews(summary).map(answerMarkup)}
+  ${openScenarios(furtherOpenings(summary), drawn)} ${closingViews(summary).map(answerMarkup)}
+  ${labRemarks(summary).map((remark) => html`<p class="soft">${remark}</p>`)}`
 }
 
 /** The facts of the run, and the numbers of its results. */

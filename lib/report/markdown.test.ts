@@ -5,13 +5,13 @@ import { samplePassed, sampleSummary } from './testing/sample.ts'
 test('begins with the verdict, then names what did not pass, why, and what to do', () => {
   const text = toMarkdown(sampleSummary)
   expect(text).toMatch(
-    /^## ❌ 1 scenario failed\n\n### [^]*\n1 passed, 1 failed, 1 unknown, 1 skipped/,
+    /^## ❌ 1 scenario failed\n\n\*\*Did it survive[^]*\n1 passed, 1 failed, 1 unknown, 1 skipped/,
   )
   expect(text.match(/^### .*$/gm)).toEqual([
     '### ❌ cassandra/cordon/pending',
     '### ❓ cassandra/cordon/identity',
   ])
-  expect(text).toContain('→ Look at commitlog\\_sync')
+  expect(text).toContain('**What to do next?**\n\n- Look at commitlog\\_sync')
   // Text from pods must not act as markup.
   expect(text).toContain('\\<Milan & more\\> \\]\\]\\>'.replace('&', '\\&'))
   expect(toMarkdown(samplePassed)).not.toContain('###')

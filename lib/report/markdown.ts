@@ -5,7 +5,6 @@ import {
   type AnswerView,
   answerViews,
   backgroundText,
-  openingViews,
 } from './answer.ts'
 import { closingViews } from './closing-views.ts'
 import { outcomeOfRun, worstFirst } from './explain.ts'
@@ -24,14 +23,15 @@ import type { ReceiptsView } from './missed-receipts.ts'
 import type { Opening, Table } from './opening.ts'
 import { triesText } from './parts.ts'
 import { cleanText, cutLine } from '../base/std/text.ts'
-import { headingAndNotes } from './heading.ts'
+import { headingAndNotes, labRemarks } from './heading.ts'
+import { furtherOpenings, type Overview, overviews } from './overview.ts'
 
 const REASON_LIMIT = 400
 const ANSWER_LIMIT = 2_000
 const MARKS = { pass: '✅', fail: '❌', unknown: '❓', skipped: '➖' } as const
 
 /**
- * A summary of the run in GitHub's Markdown: the verdict, the scenarios that did not pass with
+ * A summary of the run in GitHub's Markdown: the verdict, the six answers, the scenarios that did not pass with
  * their reasons, and the faults.
  */
 export function toMarkdown(summary: RunSummary): string {
@@ -44,20 +44,22 @@ export function toMarkdown(summary: RunSummary): string {
   ]
   const withoutRow = summary.results.filter(({ zoneTest }) => !(zoneTest && summary.zoneLoss))
   const numbers = worstFirst(withoutRow).flatMap(({ id, numbers: faults = [] }) =>
-    faults.map((fault) => `| ${plain(id)} | ${plain(numbersLine(fault))} |`),
+    faults.map((fault) => `| ${plain(id)} | ${plain(numbersLine(fault), ANSWER_LIMIT)} |`),
   )
   const { heading, notes } = headingAndNotes(summary)
   return `${[
     `## ${MARKS[outcomeOfRun(summary)]} ${plain(heading)}`,
     ...notes.map((note) => plain(note)),
-    ...answerViews(summary).flatMap(answerBlocks),
     ...problems.map((problem) => `- ${plain(problem)}`),
-    ...openingViews(summary).flatMap(openingBlocks),
+    ...overviews(summary).flatMap(overviewBlocks),
+    ...answerViews(summary).flatMap(answerBlocks),
+    ...furtherOpenings(summary).flatMap(openingBlocks),
     ...closingViews(summary).flatMap(answerBlocks),
     `${pass} passed, ${fail} failed, ${unknown} unknown, ${skipped} skipped · run ${plain(summary.runId)}`,
     ...(numbers.length === 0
       ? []
       : [['| scenario | what its fault did |', '|---|---|', ...numbers].join('\n')]),
+    ...labRemarks(summary).map((remark) => plain(remark, ANSWER_LIMIT)),
   ].join('\n\n')}\n`
 }
 
@@ -86,8 +88,21 @@ export function trendMarkdown(trend: Trend | undefined): string {
   ].join('\n\n')}\n`
 }
 
+function overviewBlocks({ title, answers, repeat }: Overview): string[] {
+  return [
+    ...(title === undefined ? [] : [`### ${plain(title, ANSWER_LIMIT)}`]),
+    ...answers.flatMap(({ question, lines }) => [
+      `**${question}**`,
+      ...lines.flatMap(({ mark, ...item }) =>
+        answerItem(mark ? { ...item, text: `${MARKS[mark]} ${item.text}` } : item),
+      ),
+    ]),
+    ...nextSteps({ repeat }),
+  ]
+}
+
 function answerBlocks(view: AnswerView): string[] {
-  const { text, columns, rows, receipts = [], causes, findings, background } = view
+  const { text, columns, rows, receipts = [], findings, background } = view
   return [
     ...(text === '' ? [] : [plain(text, ANSWER_LIMIT)]),
     ...tableBlocks({
@@ -95,7 +110,6 @@ function answerBlocks(view: AnswerView): string[] {
       rows: rows.map(({ outcome, cells }) => [MARKS[outcome], ...cells]),
     }),
     ...receipts.flatMap(receiptsBlocks),
-    ...(causes.length === 0 ? [] : sectionBlocks({ title: 'Cause', items: causes })),
     ...nextSteps(view),
     ...findings.flatMap(sectionBlocks),
     ...(background.length === 0
@@ -125,7 +139,7 @@ function openingBlocks({ result, headline, more, receipts, figures, ...next }: O
   return [
     `### ${MARKS[outcome]} ${plain(id)}`,
     plain(title),
-    `**${plain(headline, ANSWER_LIMIT)}**${more && ` ${plain(more)}`}`,
+    ...(headline ? [`**${plain(headline, ANSWER_LIMIT)}**${more && ` ${plain(more)}`}`] : []),
     ...receiptsBlocks(receipts),
     ...tableBlocks(figures),
     ...nextSteps(next),
@@ -144,10 +158,10 @@ function receiptsBlocks(view: ReceiptsView | undefined): string[] {
 
 /** The advice, the command to paste, and the map of the zones. */
 function nextSteps({
-  advice,
+  advice = [],
   repeat,
   fault,
-}: Pick<AnswerView, 'advice' | 'repeat' | 'fault'>): string[] {
+}: Partial<Pick<Opening, 'advice' | 'repeat' | 'fault'>>): string[] {
   return [
     ...advice.map((line) => `→ ${plain(line)}`),
     ...(repeat === undefined ? [] : ['To repeat it:', codeBlock(repeat, 4)]),

@@ -75,10 +75,10 @@ test.for(['fail', 'pass'] as const)('each report of a %s has the table', async (
   expect(html).not.toContain(MARKUP)
 })
 
-test('the report of a failure has the table before its advice', async () => {
+test('the report of a failure has the table right after the six answers', async () => {
   const { missedReceipts } = await keep()
   for (const text of Object.values(reportsOf({ missedReceipts })))
-    expect(text.split('Add a failover')[0]).toContain('ref-9')
+    expect(text).toMatch(/Add a failover.*ref-9.*at most 10\.0 s/s)
 })
 
 test.for([

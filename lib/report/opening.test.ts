@@ -18,18 +18,23 @@ const HEADLINE =
 test.for([
   ['the terminal', screenOf()],
   ['summary.md', toMarkdown(redSummary)],
-  ['junit.xml', toJunitXml(redSummary)],
   ['report.html', toHtml(redSummary, redTimeline)],
 ] as const)(
-  '%s has the fault and its effect, the figures, the advice and the command, in this order',
+  '%s has the fault and its effect, the advice, the command and the figures, in this order',
   ([, text]) => {
-    const places = [HEADLINE, 'at most 10.0 s', 'Add a failover', '--seed'].map((part) =>
+    const places = [HEADLINE, 'Add a failover', '--seed', 'at most 10.0 s'].map((part) =>
       text.indexOf(part),
     )
     expect(places).not.toContain(-1)
     expect(places).toEqual(places.toSorted((a, b) => a - b))
   },
 )
+
+test('junit.xml has the fault and its effect, the figures, the advice and the command, in this order', () => {
+  expect(toJunitXml(redSummary).split(HEADLINE).at(-1)).toMatch(
+    /at most 10\.0 s.*Add a failover.*--seed/s,
+  )
+})
 
 test('the terminal says each thing once', () => {
   for (const part of ['topped for 35.7 s', 'Add a failover', '--seed'])

@@ -3,10 +3,10 @@ import { styleText } from 'node:util'
 import type { Evidence, ScenarioOutcome, ScenarioResult } from '../base/model/scenario.ts'
 import { countOutcomes, type OutcomeCounts, type RunSummary } from '../base/model/summary.ts'
 import {
+  type AnswerItem,
   type AnswerSection,
   type AnswerView,
   answerViews,
-  openingViews,
   unexplainedResults,
 } from './answer.ts'
 import { closingViews } from './closing-views.ts'
@@ -24,7 +24,10 @@ import {
   formatValue,
   wrapText,
 } from '../base/std/text.ts'
-import { headingAndNotes } from './heading.ts'
+import { headroomSentences } from '../base/wording/headroom-text.ts'
+import { headingAndNotes, labRemarks } from './heading.ts'
+import { measuredFaults } from './measured-faults.ts'
+import { furtherOpenings, type Overview, overviews } from './overview.ts'
 import { FAULT_COLUMNS, type FaultTable, faultTable } from './fault-table.ts'
 import { goalSentences, limitsLine } from './goals.ts'
 import { colourOf, detailSections } from './details.ts'
@@ -103,7 +106,11 @@ export function resultLines(result: ScenarioResult, style: LineStyle): string[] 
 function figureLines(result: ScenarioResult, style: LineStyle): string[] {
   const lines = detailLines(result, style)
   const goals = goalSentences(result).flatMap((text) => markedLines('', text, style, { indent: 4 }))
-  if (result.zoneTest && !style.verbose) return [...lines, ...goals]
+  if (result.zoneTest && !style.verbose) {
+    const searches = measuredFaults(result).flatMap(({ headroom }) => headroomSentences(headroom))
+    const told = searches.flatMap((text) => markedLines('', text, style, { indent: 4 }))
+    return [...lines, ...told, ...goals]
+  }
   for (const table of (result.numbers ?? []).map(faultTable))
     lines.push(...faultLines(table, style))
   lines.push(...goals)
@@ -179,7 +186,7 @@ function openingLines(
   style: LineStyle,
 ): string[] {
   const [mark, colour] = MARKS[result.outcome]
-  const text = `${result.id}: ${headline.slice(0, MAX_TEXT)}`
+  const text = `${result.id}: ${(headline || result.title).slice(0, MAX_TEXT)}`
   return [
     ...markedLines(mark, text, style, { indent: 2, mark: colour, text: colour }),
     ...(more === '' ? [] : markedLines('', more.slice(0, MAX_TEXT), style, { indent: 4 })),
@@ -208,20 +215,23 @@ function receiptsLines(
 
 /** The advice, the command to paste, and the map of the zones. */
 function nextSteps(
-  { advice, repeat, fault }: Pick<AnswerView, 'advice' | 'repeat' | 'fault'>,
+  { advice = [], repeat, fault }: Partial<Pick<Opening, 'advice' | 'repeat' | 'fault'>>,
   indent: number,
   style: LineStyle,
 ): string[] {
   return [
     ...apart([
       ...advice.flatMap((line) => markedLines('→', line, style, { indent, mark: 'cyan' })),
-      // Not wrapped: a command that is broken can't be pasted.
-      ...(repeat === undefined
-        ? []
-        : [`${' '.repeat(indent)}${paint('To repeat it:', 'bold', style)} ${cleanLine(repeat)}`]),
+      ...repeatLines(repeat, indent, style),
     ]),
     ...apart(fault?.map ? tableLines(mapTable(fault.map), 4, style) : []),
   ]
+}
+
+/** Not wrapped: a command that is broken can't be pasted. */
+function repeatLines(repeat: string | undefined, indent: number, style: LineStyle): string[] {
+  if (repeat === undefined) return []
+  return [`${' '.repeat(indent)}${paint('To repeat it:', 'bold', style)} ${cleanLine(repeat)}`]
 }
 
 /** Puts an empty line before these lines, if there are any. */
@@ -278,8 +288,8 @@ function evidenceLines(evidence: Evidence, when: string | undefined, style: Line
 }
 
 /**
- * The end of a run: problems outside of scenarios, the scenarios that are not green, the verdict,
- * the report's path, and the counts as the last line.
+ * The end of a run: problems outside of scenarios, the verdict, the six answers, what stands behind
+ * them, the remarks about the lab, the report's path, and the counts as the last line.
  */
 export function summaryLines(summary: RunSummary, reportDir: string, style: LineStyle): string[] {
   const lines: string[] = []
@@ -298,16 +308,6 @@ export function summaryLines(summary: RunSummary, reportDir: string, style: Line
   for (const text of tries)
     lines.push(...markedLines('!', text, style, { indent: 2, mark: 'yellow' }))
   const open = unexplainedResults(summary)
-  if (open.length > 0) lines.push(paint('Failed or unknown:', 'bold', style))
-  const blocks = openingViews(summary).map((opening) => openingLines(opening, reportDir, style))
-  lines.push(...blocks.flatMap((block, at) => (at === 0 ? block : apart(block))))
-  for (const result of openResults(summary.results).filter((one) => !open.includes(one))) {
-    const told = [
-      ...(style.verbose ? checkLines(result, style) : []),
-      ...figureLines(result, style),
-    ]
-    if (told.length > 0) lines.push(paint(`${cleanLine(result.id)}:`, 'bold', style), ...told)
-  }
   const isOwn = (id: string): boolean =>
     summary.parts?.some((part) => part.runId === summary.runId && part.scenarios.includes(id)) ??
     true
@@ -324,16 +324,69 @@ export function summaryLines(summary: RunSummary, reportDir: string, style: Line
   const verdict = `${heading}${how} (${formatDuration(summary.durationMs)})`
   lines.push(...markedLines(mark, verdict, style, { mark: colour, text: 'bold' }))
   for (const note of notes) lines.push(...markedLines('', note, style, { indent: 2 }))
-  for (const view of [...answerViews(summary), ...closingViews(summary)])
-    lines.push(...answerLines(view, reportDir, style), '')
+  const blocks = [
+    ...overviews(summary).map((overview) => overviewLines(overview, style)),
+    ...answerViews(summary).map((view) => answerLines(view, reportDir, style)),
+    ...openBlocks(summary, reportDir, style),
+    ...closingViews(summary).map((view) => answerLines(view, reportDir, style)),
+    labRemarks(summary).flatMap((text) => markedLines('', text, style, { indent: 2, text: 'dim' })),
+  ].flatMap((block) => apart(block[0] === '' ? block.slice(1) : block))
+  if (blocks.length > 0) lines.push(...blocks, '')
   // Not wrapped: a path that is broken can't be opened.
   lines.push(`  report: ${cleanLine(join(reportDir, 'report.html'))}`)
   lines.push(countsLine(countOutcomes(summary.results)))
   return lines
 }
 
+function overviewLines({ title, answers, repeat }: Overview, style: LineStyle): string[] {
+  return [
+    ...(title === undefined ? [] : markedLines('', title, style, { text: 'bold' })),
+    ...answers.flatMap(({ question, lines }, at) => [
+      ...markedLines('', question, style, { indent: 2, text: 'bold' }),
+      ...lines.flatMap(({ mark, text, ...item }) => {
+        const isAdvice = at === answers.length - 1 && item.fix === undefined
+        const [sign, colour] = mark ? MARKS[mark] : isAdvice ? (['→', 'cyan'] as const) : [' ']
+        const look = { indent: 2, ...(colour && { mark: colour }) }
+        return [
+          ...markedLines(sign, text.slice(0, MAX_TEXT), style, look),
+          ...fixLines(item, style),
+        ]
+      }),
+    ]),
+    ...repeatLines(repeat, 4, style),
+  ]
+}
+
+/** The failed and unknown scenarios, and the figures of the trials that an answer explains. */
+function openBlocks(summary: RunSummary, reportDir: string, style: LineStyle): string[][] {
+  const open = unexplainedResults(summary)
+  const openings = furtherOpenings(summary).map((opening, at) => [
+    ...(at === 0 ? [paint('Failed or unknown:', 'bold', style)] : []),
+    ...openingLines(opening, reportDir, style),
+  ])
+  const trials = openResults(summary.results)
+    .filter((result) => !open.includes(result))
+    .map((result) => {
+      // The overview has a trial's goals and its headroom.
+      const told = style.verbose
+        ? [...checkLines(result, style), ...figureLines(result, style)]
+        : result.zoneTest
+          ? detailLines(result, style)
+          : figureLines(result, style)
+      return told.length === 0 ? [] : [paint(`${cleanLine(result.id)}:`, 'bold', style), ...told]
+    })
+  return [...openings, ...trials]
+}
+
+function fixLines({ fix, code }: Omit<AnswerItem, 'text'>, style: LineStyle): string[] {
+  return [
+    ...(fix ? markedLines('→', fix, style, { indent: 4, mark: 'cyan' }) : []),
+    ...(code ? cleanText(code).split('\n') : []).map((line) => `        ${line}`),
+  ]
+}
+
 function answerLines(view: AnswerView, reportDir: string, style: LineStyle): string[] {
-  const { text, columns, rows, receipts = [], causes, findings, background } = view
+  const { text, columns, rows, receipts = [], findings, background } = view
   const lines = text === '' ? [] : markedLines('', text, style, { indent: 2 })
   const aligned = aligner(
     columns,
@@ -346,7 +399,6 @@ function answerLines(view: AnswerView, reportDir: string, style: LineStyle): str
   return [
     ...lines,
     ...receipts.flatMap((one) => receiptsLines(one, reportDir, style)),
-    ...sectionLines(causes.length === 0 ? [] : [{ title: 'Cause', items: causes }], style),
     ...nextSteps(view, 2, style),
     ...sectionLines([...findings, ...background], style),
   ]
@@ -356,16 +408,9 @@ function sectionLines(sections: readonly AnswerSection[], style: LineStyle): str
   const lines: string[] = []
   for (const { title, items } of sections) {
     lines.push('', `  ${paint(`${title}:`, 'bold', style)}`)
-    for (const { text: item, fix, code, isLesser } of items) {
-      lines.push(...markedLines('-', item, style, { indent: 2 }))
-      if (code && isLesser && !style.verbose) continue
-      if (fix) lines.push(...markedLines('→', fix, style, { indent: 4, mark: 'cyan' }))
-      if (code)
-        lines.push(
-          ...cleanText(code)
-            .split('\n')
-            .map((line) => `        ${line}`),
-        )
+    for (const { text, ...item } of items) {
+      lines.push(...markedLines('-', text, style, { indent: 2 }))
+      if (!(item.code && item.isLesser) || style.verbose) lines.push(...fixLines(item, style))
     }
     if (!style.verbose && items.some(({ code, isLesser }) => code && isLesser)) {
       lines.push(`    ${paint('The report and --verbose have all fixes.', 'dim', style)}`)

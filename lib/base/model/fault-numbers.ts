@@ -191,6 +191,8 @@ const servedSchema = z.object({
   zone: z.string(),
   served: z.array(z.number()).readonly(),
   unserved: z.array(z.number()).readonly(),
+  /** Those of the served operations that took over a second or were stale; absent if there are none, and in earlier reports. */
+  late: z.array(z.number()).readonly().exactOptional(),
   /** Those of the unserved operations that left no record; absent if there are none. */
   unrecorded: z.array(z.number()).readonly().exactOptional(),
   /** Latency of served operations; null if none was served. */
@@ -211,6 +213,11 @@ const faultPictureSchema = z.object({
   clients: z.array(servedSchema).readonly(),
   /** The same for the clients of the application, if it had any. */
   application: z.array(servedSchema).readonly().exactOptional(),
+  /** The times of the searches for headroom, whose operations are in no bucket. */
+  searches: z
+    .array(z.object({ fromMs: z.number(), untilMs: z.number() }))
+    .readonly()
+    .exactOptional(),
   lanes: z.array(laneSchema).readonly(),
   /** Number of lanes that were left out because there were too many. */
   omitted: z.number(),

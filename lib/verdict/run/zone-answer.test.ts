@@ -197,7 +197,7 @@ test('all reports have the verdict, lost data, cause, fix, risks and address, in
   const pages = [toMarkdown(summary), toHtml(summary, [])]
   for (const text of [screen, ...pages]) {
     expect(text).toMatch(
-      /does not survive the loss of a zone[^.].*651 of 10,410.* ?0 of 1,000.*no standby.*\n +synchronous: \{.*Service pooler.*As deployed.*pg-rw.*two pods/s,
+      /does not survive the loss of a zone[^.].*651 of 12,410.*no standby.*\n +synchronous: \{.*651 of 10,410.* ?0 of 1,000.*Service pooler.*As deployed.*pg-rw.*two pods/s,
     )
   }
   expect(pages.join('')).not.toContain('<pg>')
