@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest'
-import { ASYNC, summaryOf, tried, turn, TURNS } from '../../test/benches/zone-trials.ts'
+import { ended, summaryOf, tried, turn, TURNS } from '../../test/benches/zone-trials.ts'
 import { type Measure, RATE_EVIDENCE, type ScenarioResult } from '../base/model/scenario.ts'
 import type { RunSummary } from '../base/model/summary.ts'
 import type { ZoneTrial } from '../base/model/zone-trial.ts'
@@ -28,8 +28,8 @@ function answersOf(summary: RunSummary) {
   return { survive, lost, down, carry, safe, next }
 }
 
-const trials = (first: Partial<ZoneTrial> = {}, ...risks: (typeof ASYNC)[]) => [
-  tried('outage-1', 'a', first, risks),
+const trials = (first: Partial<ZoneTrial> = {}) => [
+  tried('outage-1', 'a', first),
   tried('outage-2', 'b'),
   tried('partition', 'a'),
 ]
@@ -134,6 +134,11 @@ describe('the answers for a database', () => {
     const { survive, next } = answersOf(summaryOf(trials().slice(0, 1)))
     expect(survive).toEqual([expect.stringMatching(/^unknown: That is not known\./)])
     expect(String(next)).toContain('run again')
+  })
+
+  test('point to the advice of a trial that never began', () => {
+    const result = { ...ended('outage-1', 'fail'), hint: 'Mend the image.' }
+    expect(answersOf(summaryOf([result])).next).toEqual(['Follow the advice of the results below.'])
   })
 
   test('keep a sick zone apart', () => {

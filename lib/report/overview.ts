@@ -101,7 +101,7 @@ function overviewOf(subject: Subject, summary: RunSummary): Omit<Overview, 'titl
 }
 
 function ofDatabase(
-  { answer, headline, explained, fault }: TrialAnswer,
+  { answer, headline, explained, fault, results: all }: TrialAnswer,
   results: readonly ScenarioResult[],
   summary: RunSummary,
 ): Subject {
@@ -111,6 +111,9 @@ function ofDatabase(
     .filter(({ zoneTest }) => !answer.causes && !zoneTest?.trial.causes.length)
     .flatMap((result) => adviceFor(result, summary))
   const overloads = explained.flatMap((result) => overloadAdvice(result, summary) ?? [])
+  const hasOwnAdvice = (verdict.mark === 'pass' ? [] : openingViews(summary)).some(
+    ({ result, advice }) => all.includes(result) && advice.length > 0,
+  )
   const risks = (answer.risks ?? []).filter(
     ({ id, severity }) => severity === 'high' && !answer.accepted?.includes(id),
   )
@@ -121,6 +124,7 @@ function ofDatabase(
     next: [
       ...causesOf(answer),
       ...[...new Set([...overloads, ...hints])].map((text) => ({ text })),
+      ...(hasOwnAdvice ? [{ text: 'Follow the advice of the results below.' }] : []),
       ...(verdict.mark === 'pass' ? riskSteps('Look at', risks) : []),
     ],
     repeat: explained.find(({ repeat }) => repeat)?.repeat,

@@ -1,5 +1,4 @@
 import { join } from 'node:path'
-import { styleText } from 'node:util'
 import type { Evidence, ScenarioOutcome, ScenarioResult } from '../base/model/scenario.ts'
 import { countOutcomes, type OutcomeCounts, type RunSummary } from '../base/model/summary.ts'
 import {
@@ -14,16 +13,9 @@ import { openResults, outcomeOfRun, whenOf } from './explain.ts'
 import { isUnfinished } from './missing-result.ts'
 import { mapTable } from './map-table.ts'
 import type { ReceiptsView } from './missed-receipts.ts'
-import type { Opening, Table } from './opening.ts'
+import type { Opening } from './opening.ts'
 import { triesText } from './parts.ts'
-import {
-  cleanLine,
-  cleanText,
-  cutLine,
-  formatDuration,
-  formatValue,
-  wrapText,
-} from '../base/std/text.ts'
+import { cleanLine, cleanText, cutLine, formatDuration, formatValue } from '../base/std/text.ts'
 import { headroomSentences } from '../base/wording/headroom-text.ts'
 import { headingAndNotes, labRemarks } from './heading.ts'
 import { measuredFaults } from './measured-faults.ts'
@@ -31,17 +23,14 @@ import { furtherOpenings, type Overview, overviews } from './overview.ts'
 import { FAULT_COLUMNS, type FaultTable, faultTable } from './fault-table.ts'
 import { goalSentences, limitsLine } from './goals.ts'
 import { colourOf, detailSections } from './details.ts'
-
-/** How lines are made: with which colours, and how wide. */
-export interface LineStyle {
-  readonly color: boolean
-  /** Lines are wrapped to this many columns; undefined: never (logs are read by programs too). */
-  readonly columns: number | undefined
-  /** Show the checks and numbers of the zone test's trials too, which its answer sums up. */
-  readonly verbose?: boolean
-}
-
-export type Colour = 'green' | 'red' | 'yellow' | 'dim' | 'bold' | 'cyan'
+import {
+  aligner,
+  type Colour,
+  type LineStyle,
+  markedLines,
+  paint,
+  tableLines,
+} from './terminal-text.ts'
 
 const MARKS: Record<ScenarioOutcome, readonly [string, Colour]> = {
   pass: ['✔', 'green'],
@@ -58,32 +47,6 @@ const MAX_EVIDENCE = 30
 const MAX_FIELDS = 12
 const MAX_TEXT = 2_000
 const MAX_STACK_LINES = 8
-const NARROWEST = 10
-
-export function paint(text: string, colour: Colour, style: LineStyle): string {
-  return style.color ? styleText(colour, text, { validateStream: false }) : text
-}
-
-/** A text after a mark; its further lines begin below its first word. `mark` is one column wide. */
-export function markedLines(
-  mark: string,
-  text: string,
-  style: LineStyle,
-  look: { readonly indent?: number; readonly mark?: Colour; readonly text?: Colour } = {},
-): string[] {
-  const indent = look.indent ?? 0
-  const lead = ' '.repeat(indent)
-  const wide = mark === '' ? 0 : 2
-  const body =
-    style.columns === undefined
-      ? [cleanLine(text)]
-      : wrapText(text, Math.max(NARROWEST, style.columns - indent - wide))
-  return body.map((line, index) => {
-    const first = index === 0 && mark !== ''
-    const head = first ? `${look.mark ? paint(mark, look.mark, style) : mark} ` : ' '.repeat(wide)
-    return lead + head + (look.text ? paint(line, look.text, style) : line)
-  })
-}
 
 /**
  * The lines of a finished scenario: its title and time, and its figures if it passed. The others get
@@ -145,38 +108,6 @@ function faultLines({ title, rows, notes }: FaultTable, style: LineStyle): strin
     ...tableLines({ columns: FAULT_COLUMNS, rows }, 6, style),
     ...notes.flatMap((note) => markedLines('', note, style, { indent: 6, text: 'dim' })),
   ]
-}
-
-/** A table that is too wide for the terminal becomes a list. */
-function tableLines({ columns, rows }: Table, indent: number, style: LineStyle): string[] {
-  if (rows.length === 0) return []
-  const aligned = aligner(columns, rows)
-  const [head = '', ...body] = [columns, ...rows].map(
-    (cells) => ' '.repeat(indent) + aligned(cells),
-  )
-  if ([head, ...body].every(({ length }) => length <= (style.columns ?? Infinity)))
-    return [paint(head, 'dim', style), ...body]
-  return rows.flatMap(([name = '', ...cells]) => [
-    ...markedLines('', name, style, { indent }),
-    ...cells.flatMap((cell, at) =>
-      markedLines('', `${columns[at + 1]}: ${cell}`, style, { indent: indent + 2 }),
-    ),
-  ])
-}
-
-/** Returns a function that pads a row's cells to the widths of the table's columns. */
-export function aligner(
-  columns: readonly string[],
-  rows: readonly (readonly string[])[],
-): (cells: readonly string[]) => string {
-  const widths = columns.map((name, at) =>
-    Math.max(name.length, ...rows.map((cells) => cleanLine(cells[at] ?? '').length)),
-  )
-  return (cells) =>
-    cells
-      .map((cell, at) => cleanLine(cell).padEnd(widths[at] ?? 0))
-      .join('  ')
-      .trimEnd()
 }
 
 /** All about a failed or unknown scenario, in the order of every report. */

@@ -1,4 +1,4 @@
-import { type LineStyle, markedLines, paint } from '../../lib/report/terminal-lines.ts'
+import { type LineStyle, markedLines, paint } from '../../lib/report/terminal-text.ts'
 import { LiveRegion } from '../../lib/report/terminal-live.ts'
 import { terminalMode } from '../../lib/report/terminal.ts'
 import { cleanText, formatDuration } from '../../lib/base/std/text.ts'

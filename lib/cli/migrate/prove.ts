@@ -13,7 +13,7 @@ import { IDENTITY_SCRIPT, parseIdentity } from '../../migrate/identity.ts'
 import { lastWords } from '../../migrate/instance-shell.ts'
 import type { Placement } from '../../migrate/place-nodes.ts'
 import { readNode, type RunScript } from '../../migrate/read-node.ts'
-import { aligner } from '../../report/terminal-lines.ts'
+import { aligner } from '../../report/terminal-text.ts'
 import type { StartingPods } from './await-pods.ts'
 
 /** These take a while after the start, because the nodes have new addresses. */
