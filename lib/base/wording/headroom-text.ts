@@ -2,8 +2,8 @@ import type { Headroom } from '../model/headroom.ts'
 import { listOf } from '../std/list-of.ts'
 
 /** `1.4`, rounded down, so that a factor never seems to meet a goal that it has missed. */
-export function factorText(factor: number): string {
-  return (Math.floor(factor * 10 + 1e-9) / 10).toLocaleString('en-US')
+function factorText(factor: number): string {
+  return (Math.floor(factor * 10 + 1e-9) / 10).toFixed(1)
 }
 
 /** The answer of a search, and then what has limited it. */

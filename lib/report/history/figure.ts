@@ -15,6 +15,8 @@ export const figureSchema = z.object({
   isOpen: z.literal(true).exactOptional(),
   /** Set for a headroom that may be higher, because something else than the database gave out first. */
   isAtLeast: z.literal(true).exactOptional(),
+  /** Beside that: the lowest rate that was certainly not carried. */
+  below: z.number().exactOptional(),
   /** For a headroom: the goal `p99` that it had to meet. */
   p99LimitMs: z.number().exactOptional(),
   /** The database's own part of a time that lasted until its pods had started again. */

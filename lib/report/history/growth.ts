@@ -16,7 +16,11 @@ export interface Growth {
 /** @returns undefined if the figure doesn't exceed its earlier values */
 export function growthOf(now: Figure, before: readonly Figure[]): Growth | undefined {
   const { slow, gross, hasSpikes } = marginsOf(now)
-  if (now.isAtLeast) return undefined
+  if (now.isAtLeast) {
+    const { isAtLeast: _isAtLeast, below, what, ...rest } = now
+    if (below === undefined) return undefined
+    return growthOf({ ...rest, what: `${what} below`, value: below }, before)
+  }
   if (!now.isOpen && !before.some((earlier) => exceeds(now, earlier, slow))) return undefined
   const [last, usual] = [before.at(-1), usualOf(before)]
   if (!last || !usual) return undefined

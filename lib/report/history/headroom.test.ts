@@ -39,6 +39,13 @@ test('a lower bound is never worse, but a later figure can fall below it', () =>
   expect(worse([night(600)], bounds)).toEqual([expect.stringContaining('usually at least 1,000')])
 })
 
+test('a lower bound is worse if a rate far below the usual one was not carried', () => {
+  const [{ results: [result] = [] }] = [night(300, 'at least')]
+  const broken = { ratePerSecond: 425, verdict: 'false', servedPerSecond: 0, servers: [] } as const
+  Object.assign(result!.zoneTest!.trial.load!.headroom!, { steps: [broken] })
+  expect(worse([{ results: [result!] }])).toEqual([expect.stringContaining('below 425, usually')])
+})
+
 test('a stricter goal for the p99 starts the headroom anew', () => {
   expect(worse([night(400, { p99LimitMs: 20 })])).toEqual([''])
 })

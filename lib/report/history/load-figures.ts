@@ -1,4 +1,5 @@
 import type { CarriedLoad } from '../../base/model/carried-load.ts'
+import { bracketOf } from '../../verdict/headroom/bracket.ts'
 import { type Figure, timeFigure } from './figure.ts'
 
 /** An operation that has no answer after this time has failed. */
@@ -28,15 +29,17 @@ export function loadFigures(load: CarriedLoad | undefined, hadDowntime: boolean)
 }
 
 function headroomFigures({ headroom }: CarriedLoad): Figure[] {
-  const { carriedPerSecond: value, brokeAtPerSecond, p99LimitMs } = headroom ?? {}
+  const { carriedPerSecond: value, brokeAtPerSecond, p99LimitMs, steps = [] } = headroom ?? {}
   if (value === undefined) return []
+  const { broken } = bracketOf(steps)
+  const below = broken && { below: broken.ratePerSecond }
   return [
     {
       id: 'headroom',
       what: 'most operations carried a second',
       unit: 'per-second',
       value,
-      ...(brokeAtPerSecond === undefined && { isAtLeast: true }),
+      ...(brokeAtPerSecond === undefined && { isAtLeast: true, ...below }),
       ...(p99LimitMs !== undefined && { p99LimitMs }),
     },
   ]

@@ -1,6 +1,8 @@
 import { readsUntil } from './choose-reads.ts'
 import { type LoadPlan, NS_PER_MS, type Workload } from './load-plan.ts'
 
+/** A round through all sets takes up to this share of an old load's age. */
+export const ROUND_SHARE = 1 / 6
 const READ_SHARE = 1 / 3
 /** The time for which the clients fill a set. A read returns a whole set, so none may grow for ever. */
 const SET_SPAN_MS = 110_000

@@ -79,7 +79,7 @@ export function measureLoad(
     ...(bottleneck && {
       bottleneck: {
         of: bottleneck,
-        share: timeIn(load.busy)(sample) / lengthOf(sample),
+        share: timeIn(load.busy)(sample) / (lengthOf(sample) - timeIn(load.searches)(sample)),
         ...withoutKinds(figuresOf(load, scope, sample, better.at(-1) ?? recorded)),
       },
     }),

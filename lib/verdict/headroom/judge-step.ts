@@ -14,12 +14,13 @@ import {
   sampleOf,
   type Share,
   shareIn,
+  TELLING_NS,
   zonesFor,
 } from '../judge/carried.ts'
 import { casesOf, type LoadRecord } from '../judge/cases.ts'
 import { countOf } from '../judge/counting.ts'
 import { compare, type Figure, judgeLimit } from '../judge/limit.ts'
-import { GROUPS } from '../judge/operation-groups.ts'
+import { GROUPS, isOf } from '../judge/operation-groups.ts'
 import { bottleneckIn } from '../judge/own-trouble.ts'
 import { serversIn } from '../judge/server-use.ts'
 import { isIn, lengthOf, SECOND_NS, type Span } from '../judge/span.ts'
@@ -46,6 +47,7 @@ export function judgeStep(load: LoadRecord, step: StepScope, p99Ms: number | und
   const found = worstOf<Found>([
     ...[whole, lateShare(sample)].map((figure) => checkLate(load, figure)),
     ...(p99Ms === undefined ? [] : checkP99(load, scope, p99Ms, { when: 'at that rate' })),
+    checkFresh(load, step),
     checkSent(load, step),
     ...(borrowed ? [{ verdict: 'unknown', text: borrowed } as const] : []),
   ])
@@ -86,6 +88,19 @@ function checkLate(load: LoadRecord, figure: Figure<Share>): Found {
   const share = percent(recorded.bad / Math.max(1, recorded.due))
   const text = `${share} of the operations failed or took over a second (limit: ${percent(MOST_LATE)}).`
   return { verdict, text, ...(doubt && { doubt }) }
+}
+
+/** Old data counts as downtime at a stated rate. Only the logged reads can show it. */
+function checkFresh({ logged }: LoadRecord, { zones, untilNs }: StepScope): Found {
+  const last = { fromNs: untilNs - TELLING_NS, untilNs }
+  const reads = logged.filter(
+    (one) => zones.includes(one.zone) && isIn(one.dueNs, last) && !isOf(one, 'writes'),
+  )
+  const share = reads.filter(({ stale }) => stale).length / Math.max(1, reads.length)
+  return {
+    verdict: compare({ best: share, worst: share }, MOST_LATE),
+    text: `${percent(share)} of the logged reads returned old data.`,
+  }
 }
 
 /** An operation that nobody has told of may have been late. */

@@ -26,14 +26,14 @@ const headroom: Headroom = {
 }
 
 /** The fault lasts from second 10 to 90, and the search from 40 to 70. */
-function judged(fate: Fate, factor?: number, hasSearched = true): string | undefined {
+function judged(fate: Fate, factor?: number, hasSearched = true, p99Ms = 100): string | undefined {
   const searches = hasSearched ? [{ fromNs: 40 * S, untilNs: 70 * S, headroom }] : []
   const one = scenarioLoad({ fate, hasRate: true })
   const load = {
     ...withoutSearches(one.load, searches),
     logged: asBackground(one.load.logged, searches),
   }
-  const demands = { goals: { rtoMs: 5000, p99Ms: 100 }, headroom: factor }
+  const demands = { goals: { rtoMs: 5000, p99Ms }, headroom: factor }
   return goalsEvidence(judgeGoals({ demands, loads: [{ ...one, load }], faults: [FAULT] }))[0]
     ?.verdict
 }
@@ -49,6 +49,10 @@ test('overload in a search is no downtime, but an outage after it is', () => {
   expect(judged(failing(45, 78))).toBe('false')
 })
 
+test('a bad second just before a search does not last through it', () => {
+  expect(judged(({ at }) => (Math.floor(at) === 29 ? 1500 : undefined), 1, true, 2000)).toBe('true')
+})
+
 test.for([
   [2, true, 'true'],
   [2.1, true, 'unknown'],
@@ -58,30 +62,37 @@ test.for([
   expect(judged(() => undefined, factor, hasSearched)).toBe(verdict)
 })
 
-/** The search lies between the end of the dark, at second 100, and second 160. */
+/** The dark lasts from second 10 to 100, and the search from 20 to 70. */
 function trial(given: Given) {
-  const searches = [{ fromNs: 100 * S, untilNs: 160 * S, headroom }]
-  const course = { returned: { zone: 'a', healedNs: 180 * S } }
-  const facts = factsOf({ ...given, course, load: withoutSearches(NO_LOAD_FACTS, searches) })
+  const searches = [{ fromNs: 20 * S, untilNs: 70 * S, headroom }]
+  const facts = factsOf({ ...given, load: withoutSearches(NO_LOAD_FACTS, searches) })
   const history = new TrialHistory(asBackground(facts.history.records, searches), true, true)
   return evaluateClients({ ...facts, history }).row
 }
 
-const inSearch = ({ at }: { at: number }) => at >= 102 && at < 158
+const inSearch = ({ at }: { at: number }) => at >= 22 && at < 68
 
 test('a trial passes in spite of its overload, and has the headroom', () => {
   const row = trial({ change: (one) => inSearch(one) && { outcome: 'fail' } })
-  expect(row).toMatchObject({ survived: true, load: { headroom } })
+  expect(row).toMatchObject({ survived: true, darkMs: 40_000, load: { headroom } })
 })
 
 test('a write that is lost in the overload fails the trial', () => {
-  const row = trial({ shows: ({ at, zone }) => at !== 130 || zone !== 'b' })
+  const row = trial({ shows: ({ at, zone }) => at !== 30 || zone !== 'b' })
   expect(row).toMatchObject({ survived: false, problemKinds: ['lost-writes'], loss: { lost: 1 } })
+})
+
+test('no goal allows that loss, nor does the return of the zone mend it', () => {
+  const isLost = ({ at, zone }: { at: number; zone: string }) => at === 30 && zone === 'b'
+  const allowed = trial({ plan: { rpoMs: 60_000 }, shows: (write) => !isLost(write) })
+  expect(allowed.problems).toEqual([expect.stringContaining('No goal allows')])
+  const mended = trial({ shows: (write, read) => !isLost(write) || read.at > 110 })
+  expect(mended.problems).toEqual([expect.stringContaining('missing until a was back')])
 })
 
 test('a client that leaves no record in the overload makes the trial unknown', () => {
   const row = trial({
-    change: ({ at, zone }) => at === 130 && zone === 'b' && { outcome: 'info', error: NO_RECORD },
+    change: ({ at, zone }) => at === 30 && zone === 'b' && { outcome: 'info', error: NO_RECORD },
   })
   expect(row.survived).toBeNull()
 })

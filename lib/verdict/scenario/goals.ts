@@ -16,6 +16,7 @@ import {
   UNMEASURED_GOALS,
 } from '../goals.ts'
 import { checkHeadroom, headroomIn } from '../headroom/goal.ts'
+import { isLostInSearch, LOST_IN_SEARCH } from '../headroom/leave-out.ts'
 import type { LoadScope } from '../judge/carried.ts'
 import { STEADY_NS } from '../judge/downtime.ts'
 import { type FaultWindow, faultWindows } from './fault-windows.ts'
@@ -131,6 +132,11 @@ function judgeLoss(record: ScenarioLoad, { demands, faults }: Facts): GoalFindin
   if (!loss.count)
     return [unmeasured('rpoMs', rpoMs, `the loss is not known. ${loss.summary.replace(/\.$/, '')}`)]
   const { counts, lostAcknowledged: lost } = loss.count
+  if (lost && isLostInSearch(lost, record.load)) {
+    const lostMs = lost.lastAtMs - lost.firstAtMs
+    const none = checkLoss({ acknowledged: counts.acknowledged, lost: lost.count, lostMs }, 0)
+    return [{ ...none, text: `${none.text} ${LOST_IN_SEARCH}`, showsLoss: true }]
+  }
   const laterMs = faults
     .map(({ beganAtMs }) => beganAtMs - startedAtMs)
     .filter((ms) => ms >= (phases.at(-1)?.untilNs ?? 0) / 1e6 && ms < loss.readAtMs - startedAtMs)

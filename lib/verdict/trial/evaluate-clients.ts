@@ -2,6 +2,7 @@ import { type Interruption, isSickZone, type ZoneTrial } from '../../base/model/
 import { measureLoad } from '../checkers/carried-load.ts'
 import type { Checked } from '../checkers/limits.ts'
 import { headroomIn } from '../headroom/goal.ts'
+import { lengthOf, timeIn } from '../judge/span.ts'
 import { earlyEvictionDoubts } from './early-eviction.ts'
 import { evaluateData } from './evaluate-data.ts'
 import { evaluateUnservedSets } from './unserved-sets.ts'
@@ -56,7 +57,10 @@ export function evaluateClients(facts: ClientsFacts): ClientsVerdict {
   }
   const load = facts.load && measureLoad(dark.load, loadScopeOf(facts), !isSickZone(plan))
   const headroom = facts.load && headroomIn(facts.load)
-  const darkMs = Math.round((course.dark.untilNs - course.dark.fromNs) / 1e6)
+  // A search could hide a late effect, so its time clears no risk.
+  const darkMs = Math.round(
+    (lengthOf(course.dark) - timeIn(facts.load?.searches)(course.dark)) / 1e6,
+  )
   const cutOffStaleMs = history.staleMs(plan.zone, plan.others, course.dark)
   const measured = (kind: 'writes' | 'reads'): Interruption => ({
     ...dark[kind],

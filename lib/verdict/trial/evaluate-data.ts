@@ -12,6 +12,7 @@ import type { ZoneTrial } from '../../base/model/zone-trial.ts'
 import { formatDuration } from '../../base/std/text.ts'
 import { listOf } from '../../base/std/list-of.ts'
 import { lossSpanMs, meetsRpo } from '../checkers/loss.ts'
+import { isLostInSearch, LOST_IN_SEARCH } from '../headroom/leave-out.ts'
 import type { Doubt, Problem, TrialFindings } from './findings.ts'
 import type { ClientsFacts, EarlierWrites } from './record.ts'
 import { type OperationRecord, receiptsIn } from '../../base/model/operation.ts'
@@ -134,6 +135,7 @@ function evaluateLoss(
     course: { dark, stoppedNs = Infinity },
     history,
     background,
+    load,
   }: ClientsFacts,
   { inDark, atEnd }: Searches,
 ): LossFindings {
@@ -177,10 +179,11 @@ function evaluateLoss(
       text: `${summary} The loss was still growing when ${zone} came back. To see where it ends, add --hold with a longer time than the goal.`,
     })
   }
+  const isAllowed = meetsRpo({ lost: times.length, lostMs }, rpoMs)
+  const isInSearch = isAllowed && isLostInSearch({ firstAtMs, lastAtMs }, load)
+  const text = `${summary}${receiptsText([...missing])}${isInSearch ? ` ${LOST_IN_SEARCH}` : ''}`
   return {
-    wrong: meetsRpo({ lost: times.length, lostMs }, rpoMs)
-      ? []
-      : [{ kind: 'lost-writes', text: summary + receiptsText([...missing]) }],
+    wrong: isAllowed && !isInSearch ? [] : [{ kind: 'lost-writes', text }],
     unknown,
     summary,
     loss: { acknowledged, lost: times.length, lostMs },

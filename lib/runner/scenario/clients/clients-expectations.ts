@@ -20,6 +20,7 @@ import { NO_RECORD } from '../../../base/model/operation.ts'
 import { Expectations, type Findings } from '../checks.ts'
 import { setupOf } from '../deployment/read-setup.ts'
 import { resolveZones, type ZoneLike } from '../zones.ts'
+import { isDuring } from '../../../verdict/headroom/leave-out.ts'
 import type { CheckedClients } from './checked-clients.ts'
 import { toBeOnEveryReplica } from './clients-replicas.ts'
 import { claimsOf, nameBrokenLimits, REFUSED_MAX_RATIO } from './clients-limits.ts'
@@ -98,8 +99,9 @@ export class ClientsExpectations extends Expectations {
   /** No read that may lag has missed a write that had been acknowledged more than this long before. */
   async toHaveHadFreshReads({ maxAgeMs }: OptionsFor<'toHaveHadFreshReads'>): Promise<void> {
     await this.check(['clients have fresh reads', 'have fresh reads'], AvailabilityError, () => {
-      const { records, clockUncertaintyNs } = this.#clients
-      const { measures, reads, ...judgement } = checkFreshness(records, {
+      const { records, clockUncertaintyNs, loadFacts: { searches = [] } = {} } = this.#clients
+      const judged = records.filter((one) => one.kind === 'insert' || !isDuring(searches, one))
+      const { measures, reads, ...judgement } = checkFreshness(judged, {
         clockUncertaintyNs,
         maxAgeMs,
         faultNs: faultBeginNs(this.#clients.phases()),

@@ -3,6 +3,7 @@ import type { OperationRecord } from '../../../base/model/operation.ts'
 import { pollOrLast } from '../../../base/std/poll.ts'
 import { MIN_ACKNOWLEDGED } from '../../../verdict/checkers/steady-service.ts'
 import { conclude } from '../checks.ts'
+import { lengthOf } from '../../../verdict/judge/span.ts'
 import type { CheckedClients } from './checked-clients.ts'
 import type { ReplicasOptions } from './clients-options.ts'
 
@@ -77,9 +78,11 @@ export async function toBeOnEveryReplica(
   })
 }
 
-/** The time from the beginning of the fault until now. */
+/** The time from the beginning of the fault until now, without a search for headroom. */
 function timeWithoutCopies(clients: CheckedClients, limitSeconds: number) {
-  const seconds = Math.ceil(clients.sinceFaultMs() / 1000)
+  const { searches = [] } = clients.loadFacts ?? {}
+  const searchMs = searches.reduce((sum, search) => sum + lengthOf(search) / 1e6, 0)
+  const seconds = Math.ceil((clients.sinceFaultMs() - searchMs) / 1000)
   return {
     of: 'rows',
     what: 'time until each was on every replica again',

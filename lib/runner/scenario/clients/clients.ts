@@ -165,8 +165,8 @@ export class Clients {
   }
 
   /** @internal See `searchHeadroom`. */
-  searchHeadroom(): Promise<void> {
-    return searchHeadroom(this, this.#senders)
+  searchHeadroom(healByNs?: number): Promise<boolean> {
+    return searchHeadroom(this, this.#senders, healByNs)
   }
 
   /** Begins the phase `after` for a fault that has no heal. */

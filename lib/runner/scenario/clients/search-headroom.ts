@@ -1,14 +1,17 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import { canSearchDuring, type Search } from '../../../base/model/headroom.ts'
+import type { OperationRecord } from '../../../base/model/operation.ts'
 import { MOST_RATE_PER_CLIENT } from '../../../base/model/rate-limits.ts'
 import { STORY } from '../../../base/model/timeline.ts'
 import { offTheClock } from '../../../base/std/deadline.ts'
 import { AgentUnreachable } from '../../../traffic/agent/remote/transport.ts'
 import { msForAWrite } from '../../../traffic/driver/client/operation-client.ts'
 import type { Surge } from '../../../traffic/workloads/surges.ts'
+import { ROUND_SHARE } from '../../../traffic/workloads/sweep.ts'
 import { demandedRate } from '../../../verdict/headroom/goal.ts'
 import { lengthOf } from '../../../verdict/judge/span.ts'
 import { hitOf } from '../../../verdict/scenario/hit-zones.ts'
+import { TrialHistory } from '../../../verdict/trial/trial-history.ts'
 import { limitInWords, longestHoldMs } from '../../preflight/outage/outage-limit.ts'
 import { type FaultRecord, howEndedEarly } from '../faults/fault-record.ts'
 import { type Bound, runSearch, type SearchPlan, type SearchSite } from '../headroom/run-search.ts'
@@ -19,7 +22,7 @@ import { sparedZones } from './spared-zones.ts'
 type RunningClients = Required<
   Pick<
     CheckedClients,
-    'context' | 'places' | 'nowNs' | 'recordsSoFar' | 'loadFacts' | 'startedAtMs'
+    'context' | 'places' | 'nowNs' | 'recordsSoFar' | 'loadFacts' | 'startedAtMs' | 'readsMayLag'
   >
 >
 export type Senders = Pick<Installed, 'fleet' | 'load' | 'database' | 'searchLimits'>
@@ -28,6 +31,9 @@ export type Senders = Pick<Installed, 'fleet' | 'load' | 'database' | 'searchLim
 const LONGEST_FAULT_MS = 17 * 60_000
 /** The load must go on while the servers return. */
 const AFTER_FAULT_MS = 5 * 60_000
+
+/** No step is older when it is judged. */
+const JUDGED_WITHIN_NS = 120e9
 
 /** The scenario's search, on the clock of these clients. Every load that ran then has felt the overload. */
 export function searchesOf(clients: Pick<CheckedClients, 'context' | 'startedAtMs'>): Search[] {
@@ -39,14 +45,23 @@ export function searchesOf(clients: Pick<CheckedClients, 'context' | 'startedAtM
   return [{ fromNs: search.fromNs + laterNs, untilNs: search.untilNs + laterNs }]
 }
 
-/** Searches for the headroom during the open faults, if the run asks for that. A scenario has one search. */
-export async function searchHeadroom(clients: RunningClients, senders: Senders): Promise<void> {
+/**
+ * Searches for the headroom during the open faults, if the run asks for that. A scenario has one search.
+ *
+ * @param healByNs when the caller must heal, on the clients' clock
+ * @returns whether it has raised the rate. The service must then be seen steady again before the heal.
+ */
+export async function searchHeadroom(
+  clients: RunningClients,
+  senders: Senders,
+  healByNs = Infinity,
+): Promise<boolean> {
   const { run, faultState } = clients.context
   const { surges } = senders.load
-  if (!surges || faultState.searched) return
+  if (!surges || faultState.searched) return false
   const open = faultState.caused.filter(({ awaitsHeal }) => awaitsHeal)
-  const plan = planSearch(clients, senders, open)
-  if (!plan) return
+  const plan = planSearch(clients, senders, open, healByNs)
+  if (!plan) return false
   const site = siteOf(clients, senders, plan.zones, open)
   const keep = (search: Search): void => {
     faultState.searched = { by: clients, startedAtMs: clients.startedAtMs, search }
@@ -57,12 +72,14 @@ export async function searchHeadroom(clients: RunningClients, senders: Senders):
   await run.timeline.span('step', { subject: 'clients', text: 'search for the headroom' }, () =>
     offTheClock(() => runSearch(site, plan, keep)),
   )
+  return searchesOf(clients).some((search) => lengthOf(search) > 0)
 }
 
 function planSearch(
   clients: RunningClients,
   { load, searchLimits }: Senders,
   open: readonly FaultRecord[],
+  healByNs: number,
 ): SearchPlan | undefined {
   const { statedRate } = clients.loadFacts
   const { p99Ms, headroom: factor } = clients.context.run.options.goals ?? {}
@@ -74,7 +91,9 @@ function planSearch(
     value: zones.length * MOST_RATE_PER_CLIENT,
     why: 'That is the most that our clients can send.',
   }
-  const onOwnClock = (atMs: number): number => (atMs - clients.startedAtMs) * 1e6
+  // After a search, a trial reads all its sets once more.
+  const onOwnClock = (atMs: number): number =>
+    (atMs - clients.startedAtMs) * 1e6 * (1 - ROUND_SHARE)
   return {
     zones,
     lostZones: all.filter((zone) => taking.some((one) => takesZone(one, zone))),
@@ -99,6 +118,7 @@ function planSearch(
             }
           : [],
       ),
+      { value: healByNs * (1 - ROUND_SHARE), why: 'The trial could keep the zone away no longer.' },
     ]),
     msForAWrite: (rate) => msForAWrite(rate / zones.length, all.length / zones.length),
   }
@@ -110,6 +130,13 @@ function takesZone({ name, plan }: FaultRecord, zone: string): boolean {
 
 function lowest(bounds: readonly [Bound, ...Bound[]]): Bound {
   return bounds.reduce((a, b) => (b.value < a.value ? b : a))
+}
+
+function newest(clients: RunningClients): OperationRecord[] {
+  const all = clients.recordsSoFar()
+  const sinceNs = clients.nowNs() - JUDGED_WITHIN_NS
+  const history = new TrialHistory(all, clients.readsMayLag, false)
+  return history.marked(all.filter(({ dueNs }) => dueNs >= sinceNs))
 }
 
 function siteOf(
@@ -137,7 +164,7 @@ function siteOf(
     load: () => ({
       ...clients.loadFacts,
       ...(run.target.kind === 'lab' && { sharesCores: true }),
-      logged: clients.recordsSoFar(),
+      logged: newest(clients),
     }),
     background: () => clients.loadFacts.background,
     surge(perSecond, span) {

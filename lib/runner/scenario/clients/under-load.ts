@@ -215,9 +215,13 @@ class Load {
     const [clients, notes] = [this.#clients, this.#notes]
     if (!clients.isRunning) return
     const held = await hold(clients, time, notes)
-    // The search comes last, so that it hides no harm that the hold would have shown.
-    if (held.isSteady && notes.downUntilHeal === false) await clients.searchHeadroom()
-    await this.#endHold(held)
+    // The search comes after all holds, so that it hides no harm that they would have shown.
+    const maySearch = held.isSteady && notes.downUntilHeal === false && !this.#outer
+    const isSteady =
+      maySearch && (await clients.searchHeadroom())
+        ? await offTheClock(() => steadyUnderFaults(clients, notes, true))
+        : held.isSteady
+    await this.#endHold({ ...held, isSteady })
   }
 
   /** A hold prolongs the fault for every load that is running, and each must have lasted through it. */

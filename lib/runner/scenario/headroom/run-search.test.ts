@@ -70,6 +70,12 @@ test('the goal p99 limits each step', async () => {
 
 const above = ({ rate }: Second) => rate > 500
 
+test('a rate at which replicas return old data is not carried', async () => {
+  const found = await searchOn({ ...carries(5000), isStale: above })
+  expect(found.carriedPerSecond).toBeLessThanOrEqual(500)
+  expect(found.why).toContain('returned old data')
+})
+
 test.for<[string, Model, RegExp]>([
   ['the lab', { ...carries(500), isHostBusy: above }, /The lab's machine had no CPU time/],
   ['borrowed cores', { ...carries(5000), hasNoCpuLimit: true }, /Set resources.limits.cpu/],

@@ -14,13 +14,14 @@ import { isLate, TELLING_NS } from '../../../verdict/judge/carried.ts'
 import type { LoadRecord } from '../../../verdict/judge/cases.ts'
 import { countOf } from '../../../verdict/judge/counting.ts'
 import { STEADY_NS } from '../../../verdict/judge/downtime.ts'
-import { isIn, lengthOf, SECOND_NS, type Span } from '../../../verdict/judge/span.ts'
+import { lengthOf, SECOND_NS, type Span } from '../../../verdict/judge/span.ts'
 import { durationMsOf, LEAD_IN_MS, type NextStep, nextStep } from './next-step.ts'
 
 /** Running clients during a fault. Times count from their start. */
 export interface SearchSite {
   nowNs(): number
   sleep(ms: number): Promise<void>
+  /** Its newest stale reads are marked. */
   load(): LoadRecord
   /** The part of `load` that is cheap to get. */
   background(): readonly Counted[]
@@ -63,6 +64,8 @@ const ALL_REPORTED_NS = 7.4e9
 const RECOVERY_NS = 60e9
 /** The return to the stated rate, and the seconds by which that is judged. */
 const RETURN_NS = TELLING_NS + 15e9
+/** A look reads the whole history. On the lab, it takes its CPU time from the database that it waits for. */
+const LOOK_EVERY_MS = 3000
 /** A confirmation is given up when it has so many times the late operations that it may have in all. */
 const HOPELESS = 3
 /** Connections that are in use for more of the time make operations wait. */
@@ -104,7 +107,6 @@ class RunningSearch {
     const site = this.#site
     const { lostZones, statedRate, p99LimitMs } = this.#plan
     const calm = await this.#untilCalm(-Infinity)
-    // What is left out must follow good service, or else it would prolong a bad second.
     const fromNs = calm.untilNs
     const stated = this.#judge({ ratePerSecond: statedRate }, fromNs - TELLING_NS, fromNs)
     const isUnsure = !calm.isCalm && stated.verdict === 'true'
@@ -204,31 +206,27 @@ class RunningSearch {
     const isCalm = (): boolean => {
       untilNs = reportedNs()
       if (untilNs - STEADY_NS < afterNs) return false
-      const [load, scope] = [site.load(), this.#scope(statedRate, untilNs - STEADY_NS, untilNs)]
-      const reported = reportedIn(load, scope)
-      const last = { fromNs: untilNs - 2 * SECOND_NS, untilNs }
+      const scope = this.#scope(statedRate, untilNs - STEADY_NS, untilNs)
+      const reported = reportedIn(site.load(), scope)
       const lacking = shareLacking(
         reported.filter((one) => !isLate(one)),
         scope,
       )
-      const isLastLate = load.logged.some(
-        (one) => scope.zones.includes(one.zone) && isIn(one.dueNs, last) && isLate(one),
-      )
-      return lacking <= MOST_LATE && !isLastLate
+      return lacking <= MOST_LATE && !reported.some((one) => 'stale' in one && one.stale)
     }
     const byNs = Math.min(site.nowNs() + RECOVERY_NS, endNs.value - TELLING_NS)
-    const wasCalm = await this.#until(byNs, isCalm)
+    const wasCalm = await this.#until(byNs, isCalm, LOOK_EVERY_MS)
     return { isCalm: wasCalm, untilNs }
   }
 
   /** Waits until this time, or until the fault ends. It says whether something else has come true before. */
-  async #until(ns: number, isTrue: () => boolean = () => false): Promise<boolean> {
+  async #until(ns: number, isTrue: () => boolean = () => false, everyMs = 1000): Promise<boolean> {
     const site = this.#site
     for (;;) {
       if (isTrue()) return true
       const leftNs = ns - site.nowNs()
       if (leftNs <= 0 || site.hasFaultEnded()) return false
-      await site.sleep(Math.min(1000, Math.ceil(leftNs / 1e6)))
+      await site.sleep(Math.min(everyMs, Math.ceil(leftNs / 1e6)))
     }
   }
 

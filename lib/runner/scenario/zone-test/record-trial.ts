@@ -7,6 +7,7 @@ import type {
   TrialRecord,
   LastReview,
 } from '../../../verdict/trial/record.ts'
+import { evaluateTrial } from '../../../verdict/trial/evaluate-trial.ts'
 import type { ScenarioContext } from '../context.ts'
 import { lookForFilledRows } from '../fill/filled-database.ts'
 import { notePrimary, noteRoles } from '../deployment/note-roles.ts'
@@ -58,12 +59,17 @@ export async function recordTrial(
       course: { ...course, ...(harm && { harm }), ...(cutShort && { cutShort }) },
     }
   }
+  const { searchHeadroom: search } = site
   const world: TrialWorld = {
     ...site,
     ...questionsInDark(trial),
     ...(await otherZones(trial, site)),
     harm: () => context.faultState.harmWatch?.harm,
     endedEarly: () => howEndedEarly(context.faultState.caused),
+    searchHeadroom:
+      search &&
+      (async (course) =>
+        evaluateTrial(recordOf(course)).test.trial.survived !== false && search(course)),
     rivalPrimaries: () => context.state.deployment?.memory.rivalPrimaries,
     healing: (course) => {
       const { primary, layouts } = review

@@ -17,6 +17,7 @@ import {
   serviceSoFar,
   type WatchedClients,
 } from './steady-service.ts'
+import { ROUND_SHARE } from '../../../traffic/workloads/sweep.ts'
 import type { Survivors } from './survivors.ts'
 import { unsteadyBeforeFault } from './unsteady-before-fault.ts'
 import type { EndState } from './tested-database.ts'
@@ -43,8 +44,12 @@ export interface TrialWorld {
   }>
   /** Causes the plan's second failure, while the zone is dark. */
   failAgain?(): Promise<SecondFailure>
-  /** Searches for the headroom, if the run asks that of this trial. */
-  searchHeadroom?(): Promise<void>
+  /**
+   * Set if the trial searches for headroom. It makes no search if it has failed so far.
+   *
+   * @returns whether it has raised the rate
+   */
+  readonly searchHeadroom?: ((soFar: TrialCourse) => Promise<boolean>) | undefined
   unavailableData(): Promise<readonly Cause[]>
   diagnose(): Promise<readonly Diagnosis[]>
   lostServices(): Promise<readonly string[]>
@@ -110,11 +115,12 @@ export async function runTrial(
   const fromNs = fault.beganNs
   const first = await watchDarkZone(world, plan, fromNs)
   const second = first.hasFailed ? undefined : await world.failAgain?.()
+  const held = second ? await watchSecondFailure(world, plan, fromNs, second) : first
   const {
     hasFailed: hasFailedInDark,
     isApplicationDown,
     ...seen
-  } = second ? await watchSecondFailure(world, plan, fromNs, second) : first
+  } = await watchSearch(world, plan, held)
   let course: TrialCourse = {
     ...seen,
     ...(await world.survivors?.()),
@@ -122,8 +128,6 @@ export async function runTrial(
   }
   try {
     world.healing?.(course)
-    // All that is judged of the dark has been seen, so the search can hide nothing.
-    if (!hasFailedInDark) await world.searchHeadroom?.()
     const notRejoined = await fault.heal(hasFailedInDark)
     const rivalPrimaries = world.rivalPrimaries?.()
     if (rivalPrimaries) course = { ...course, rivalPrimaries }
@@ -240,10 +244,24 @@ async function watchSecondFailure(
   return { ...seen, hasFailed: seen.hasFailed || stuck.length > 0, second: { pods, stuck } }
 }
 
+/** The search comes after the hold, so it hides nothing. The database must then be served and read again. */
+async function watchSearch(
+  world: TrialWorld,
+  plan: TrialPlan,
+  held: DarkCourse,
+): Promise<DarkCourse> {
+  if (held.hasFailed || held.isApplicationDown) return held
+  if (!(await world.searchHeadroom?.({ ...held, lostServices: [] }))) return held
+  const again = await watchDarkZone(world, plan, held.dark.fromNs, world.nowNs() * ROUND_SHARE)
+  return { ...again, ...(held.second && { second: held.second }) }
+}
+
+/** @param roundNs the time that the clients need to read each set, if the load is old */
 async function watchDarkZone(
   world: TrialWorld,
   plan: TrialPlan,
   fromNs: number,
+  roundNs = 0,
 ): Promise<DarkCourse> {
   const { zone, others, limitMs, holdMs, hasNoLimit, deadline } = plan
   // Answers from before the fault was seen to act prove nothing.
@@ -276,7 +294,8 @@ async function watchDarkZone(
     const isApplicationDown =
       application !== undefined && !(application.isSteady && isAllRead(application.history))
     const isLate =
-      untilNs > Math.min(earliestNs + limitMs * 1e6 + TRIAL_STEADY_NS, fromNs + MAX_DARK_NS)
+      untilNs >
+      Math.min(earliestNs + roundNs + limitMs * 1e6 + TRIAL_STEADY_NS, fromNs + MAX_DARK_NS)
     const isTooLate = isLate && !(isServed && isApplicationDown)
     if (isOverLimit(service, limitMs) || isTooLate) {
       return { ...end, diagnoses: await world.diagnose() }

@@ -93,7 +93,10 @@ export const liveSite = {
         context.faultState.returns = undefined
         await Promise.all([clients.stop(), application?.clients.stop()])
       },
-      searchHeadroom: () => clients.searchHeadroom(),
+      ...(context.run.options.searches?.includes(context.control.info.id) && {
+        searchHeadroom: ({ dark }) =>
+          clients.searchHeadroom(dark.fromNs + (plan.deadline?.ms ?? Infinity) * 1e6),
+      }),
       readAgain: () => clients.readAgain(),
       readBackground: () => clients.readBackground(kept),
       facts: () => clients.loadFacts,

@@ -26,6 +26,7 @@ export interface Model {
   /** The share of the background load that the clients really send. */
   readonly sentShare?: (second: Second) => number
   readonly isHostBusy?: (second: Second) => boolean
+  readonly isStale?: (second: Second) => boolean
   readonly hasNoCpuLimit?: true
   readonly isNeverThrottled?: true
   readonly faultEndsAt?: number
@@ -99,7 +100,7 @@ interface MutableLoad {
   servers: ServerSpan[]
 }
 
-/** Each zone logs one write, and counts the rest. What exceeds the capacity takes two seconds. */
+/** Each zone logs a write and a read, and counts the rest. What exceeds the capacity takes two seconds. */
 function live(model: Model, second: Second, load: MutableLoad): void {
   const { at, rate } = second
   const [dueNs, span] = [at * S, { fromNs: at * S, untilNs: (at + 1) * S }]
@@ -108,8 +109,14 @@ function live(model: Model, second: Second, load: MutableLoad): void {
   for (const zone of ZONES) {
     const one = { zone, kind: 'insert', outcome: 'ok', dueNs } as const
     const doneNs = dueNs + (lateShare > 0.5 ? 2 * S : promptNs)
-    load.logged.push({ ...one, index: at, process: zone, key: `${at}`, sentNs: dueNs, doneNs })
-    const count = (rate / ZONES.length - 1) * (model.sentShare?.(second) ?? 1)
+    const write = { ...one, index: at, process: zone, key: `${at}`, sentNs: dueNs, doneNs }
+    const read = {
+      ...write,
+      kind: 'read-set',
+      ...(model.isStale?.(second) && { stale: true as const }),
+    } as const
+    load.logged.push(write, read)
+    const count = (rate / ZONES.length - 2) * (model.sentShare?.(second) ?? 1)
     load.background.push({ ...one, doneNs: dueNs + promptNs, count: count * (1 - lateShare) })
     if (lateShare > 0)
       load.background.push({ ...one, doneNs: dueNs + 2 * S, count: count * lateShare })
