@@ -1,3 +1,4 @@
+import { setFlagsFromString } from 'node:v8'
 import { operationAccess } from '../driver/client/access.ts'
 import { OperationClient } from '../driver/client/operation-client.ts'
 import type { Driver } from '../../base/model/driver.ts'
@@ -32,6 +33,8 @@ export async function main(
     throw new Error('Usage: agent.mjs serve DIR [PORT] | ctl | tear-down DATA_NAME ACCESS')
   }
   const [dir = '/agent/state', port] = args
+  // For a heap this small, starting more threads costs more than they save.
+  setFlagsFromString('--no-parallel-scavenge')
   if (load) hostLoad()
   const agent = await Agent.open(driver, dir, load)
   await serve(agent, port === undefined ? AGENT_PORT : Number(port))

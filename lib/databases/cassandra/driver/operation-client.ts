@@ -1,5 +1,5 @@
 import cassandra from 'cassandra-driver'
-import type { Client, QueryOptions } from 'cassandra-driver'
+import type { Client, QueryOptions, types } from 'cassandra-driver'
 import { setsByRun } from '../../../traffic/driver/client/sets-by-run.ts'
 import { type ConnectOptions, type Driver, UnsupportedError } from '../../../base/model/driver.ts'
 import type {
@@ -149,10 +149,8 @@ class Operations {
     if (values.id === undefined) return this.#read(...bind(read, values), latest)
     if (typeof write !== 'string')
       throw new UnsupportedError('In CQL, the write is one statement. Use BEGIN BATCH for several.')
-    const result = await this.#client.execute(...bind(write, values), {
-      ...this.#options(),
-      serialConsistency: this.#serial,
-    })
+    const options = this.#options({ serialConsistency: this.#serial })
+    const result = await this.#client.execute(...bind(write, values), options)
     return {
       ...(result.wasApplied() ? { outcome: 'ok' } : NOT_APPLIED),
       coordinator: result.info.queriedHost,
@@ -212,10 +210,12 @@ class Operations {
 
   async #write(statement: string, operation: PlannedOperation): Promise<OperationAnswer> {
     const timestamp = operation.timestampMicros ?? this.#nextMicros()
-    const { info } = await this.#client.execute(statement, [operation.key, operation.value], {
-      ...this.#options(),
-      timestamp,
-    })
+    const options = this.#options({ timestamp })
+    const { info } = await this.#client.execute(
+      statement,
+      [operation.key, operation.value],
+      options,
+    )
     return { outcome: 'ok', coordinator: info.queriedHost }
   }
 
@@ -253,25 +253,22 @@ class Operations {
     let coordinator = ''
     let pageState: string | undefined
     do {
-      const result = await this.#client.execute(statement, [...key], {
-        ...this.#options(),
-        consistency,
-        ...(pageState === undefined ? {} : { pageState }),
-      })
+      const options = this.#options({ consistency, ...(pageState !== undefined && { pageState }) })
+      const result = await this.#client.execute(statement, [...key], options)
       coordinator = result.info.queriedHost
       for (const row of result.rows) {
-        const at: unknown = this.#own ? null : row.get('at')
+        const at: types.Long | null = this.#own ? null : row.get('at')
         const value = String(row.get(0))
-        found.push(at === null ? { value } : { value, writtenMicros: Number(at) })
+        found.push(at === null ? { value } : { value, writtenMicros: at.toNumber() })
       }
       pageState = result.pageState
     } while (pageState !== undefined && pageState !== null)
     return { outcome: 'ok', found, coordinator }
   }
 
-  #options(): QueryOptions {
+  #options(more: QueryOptions): QueryOptions {
     const consistency = CONSISTENCY_CODE[this.#level]
-    return { consistency, prepare: this.#own !== undefined, isIdempotent: false }
+    return { consistency, prepare: this.#own !== undefined, isIdempotent: false, ...more }
   }
 
   /**
@@ -286,7 +283,7 @@ class Operations {
 
 function driverOptions({ host, port, login, options }: ConnectOptions<CassandraOptions>) {
   const { datacenter, readTimeoutMs: readTimeout = READ_TIMEOUT_MS } = options
-  const { policies, types } = cassandra
+  const { policies } = cassandra
   return {
     contactPoints: [host],
     policies: {
@@ -300,7 +297,7 @@ function driverOptions({ host, port, login, options }: ConnectOptions<CassandraO
     },
     protocolOptions: {
       port,
-      maxVersion: types.protocolVersion.v4,
+      maxVersion: cassandra.types.protocolVersion.v4,
       maxSchemaAgreementWaitSeconds: SCHEMA_AGREEMENT_SECONDS,
     },
     socketOptions: { connectTimeout: CONNECT_TIMEOUT_MS, readTimeout },

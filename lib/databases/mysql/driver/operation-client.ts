@@ -126,6 +126,8 @@ class MySqlOperationConnection implements OperationConnection {
         ...(options['hasLoad'] === true && { ...EXACT_VALUES, ...(database && { database }) }),
         maxPreparedStatements: PREPARED_STATEMENTS,
         stream: () => socket,
+        // The library would capture a stack for each statement.
+        trace: false,
       })
       // With encryption, the socket itself doesn't get the event of its end.
       for (const event of ['error', 'end']) connection.on(event, () => socket.destroy())

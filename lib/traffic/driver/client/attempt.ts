@@ -23,7 +23,7 @@ export async function attempt(
       () => (isLate = true),
       () => connection.run?.(operation, mayHappen) ?? useSets(connection, operation, mayHappen),
     )
-    return { ...server, ...answer }
+    return Object.assign(server, answer)
   } catch (error) {
     const isRefused = !isPossible || (!isLate && says(() => isRefusal(error)))
     return { outcome: isRefused ? 'fail' : 'info', error: codeOf(error), ...server }

@@ -41,23 +41,26 @@ export async function connectToOneOf<A, T>(
  * @param giveUp called when it doesn't
  * @throws NoAnswerInTime
  */
-export async function before<T>(
-  limitMs: number,
-  giveUp: () => void,
-  work: () => Promise<T>,
-): Promise<T> {
-  let timer: NodeJS.Timeout | undefined
-  const late = new Promise<never>((_, reject) => {
-    timer = setTimeout(() => {
+export function before<T>(limitMs: number, giveUp: () => void, work: () => Promise<T>): Promise<T> {
+  return new Promise((resolve, reject) => {
+    const timer = setTimeout(() => {
       reject(new NoAnswerInTime())
       giveUp()
     }, limitMs)
+    const succeed = (result: T): void => {
+      clearTimeout(timer)
+      resolve(result)
+    }
+    const fail = (error: unknown): void => {
+      clearTimeout(timer)
+      reject(error)
+    }
+    try {
+      Promise.resolve(work()).then(succeed, fail)
+    } catch (error) {
+      fail(error)
+    }
   })
-  try {
-    return await Promise.race([work(), late])
-  } finally {
-    clearTimeout(timer)
-  }
 }
 
 /** `before`, for work that is told by a signal when it is too late. */

@@ -106,7 +106,7 @@ export class OperationWorkers implements Pool {
       workers.map(async (worker) => {
         if (!worker) return
         try {
-          await this.#connected(worker, this.#deadlineMs)
+          if (!this.#usable(worker)) await this.#connected(worker, this.#deadlineMs)
         } finally {
           this.#release(worker)
         }
@@ -120,11 +120,11 @@ export class OperationWorkers implements Pool {
     endsAtMs: number = performance.now() + this.#deadlineMs,
   ): Promise<OperationAnswer> {
     const leftMs = (): number => Math.max(0, endsAtMs - performance.now())
-    const worker = await this.#take(leftMs())
+    const worker = this.#freeNow() ?? (await this.#nextFree(leftMs()))
     if (!worker) return { outcome: 'fail', error: 'no free connection in time' }
     const isJoining = worker.opening !== undefined
     try {
-      const connection = await this.#connected(worker, leftMs())
+      const connection = this.#usable(worker) ?? (await this.#connected(worker, leftMs()))
       const answer = await work(connection.link, leftMs())
       // A transaction that was left open ends with its connection. A server that has become a replica
       // refuses writes, and a new connection may find the primary.
@@ -147,13 +147,12 @@ export class OperationWorkers implements Pool {
   }
 
   /**
-   * The worker's connection. If it isn't open in time, opening continues for the worker's next
+   * A new connection for the worker. If it isn't open in time, opening continues for the worker's next
    * operation. Otherwise a server that is slow to connect would never be reached: operations
    * that had to wait for a worker have little time left.
    */
   async #connected(worker: Worker, limitMs: number): Promise<OperationConnection> {
     const known = worker.connection
-    if (known && this.#isOfUse(known)) return known
     if (this.#server.isFull === undefined) known?.destroy()
     delete worker.connection
     const opening = (worker.opening ??= this.#open(worker, known))
@@ -198,9 +197,7 @@ export class OperationWorkers implements Pool {
   }
 
   /** @returns a worker; undefined when none became free in time */
-  async #take(limitMs: number): Promise<Worker | undefined> {
-    const known = this.#freeNow()
-    if (known) return known
+  #nextFree(limitMs: number): Promise<Worker | undefined> {
     return new Promise((resolve) => {
       const turn = (worker: Worker): void => {
         clearTimeout(timer)
@@ -224,14 +221,14 @@ export class OperationWorkers implements Pool {
 
   /** An outage makes many extra workers. They are removed when their connections end. */
   #dropIfSpare(worker: Worker): boolean {
-    const { connection, opening } = worker
-    if (this.#all.size <= this.#inTurn || opening || (connection && this.#isOfUse(connection)))
-      return false
-    connection?.destroy()
+    if (this.#all.size <= this.#inTurn || worker.opening || this.#usable(worker)) return false
+    worker.connection?.destroy()
     return this.#all.delete(worker)
   }
 
-  #isOfUse({ isDestroyed, openedAtMs }: OperationConnection): boolean {
-    return !isDestroyed && performance.now() - openedAtMs < this.#lifetimeMs
+  /** The worker's connection, unless it has ended or is too old. */
+  #usable({ connection }: Worker): OperationConnection | undefined {
+    if (!connection || connection.isDestroyed) return undefined
+    return performance.now() - connection.openedAtMs < this.#lifetimeMs ? connection : undefined
   }
 }
