@@ -17,6 +17,7 @@ interface Address {
 interface Limits {
   readonly lockTimeoutMs?: number
   readonly tooLate?: AbortSignal
+  readonly types?: ClientConfig['types']
 }
 
 /** How PostgreSQL since 14, older versions and PgBouncer refuse a plain connection. */
@@ -28,6 +29,7 @@ const NEEDS_TLS = /no encryption|SSL off|SSL required/
  *
  * @param options.lockTimeoutMs the longest wait for a lock; default: no limit
  * @param options.tooLate ends the attempt
+ * @param options.types the parsers of values; default: those of the library
  * @throws the error of the socket or the server
  */
 export async function connectTo(
@@ -53,7 +55,7 @@ async function connect(
   { host, port }: Address,
   { credentials }: DatabaseLogin,
   ssl: ClientConfig['ssl'],
-  { lockTimeoutMs, tooLate }: Limits,
+  { lockTimeoutMs, tooLate, types }: Limits,
 ): Promise<PostgresqlConnection> {
   const socket = new Socket()
   tooLate?.addEventListener('abort', () => socket.destroy())
@@ -65,6 +67,7 @@ async function connect(
     ...(credentials?.database === undefined ? {} : { database: credentials.database }),
     ...(lockTimeoutMs === undefined ? {} : { lock_timeout: lockTimeoutMs }),
     ssl,
+    types,
     stream: () => socket,
   })
   // Without a listener, an error between two statements would end the process.

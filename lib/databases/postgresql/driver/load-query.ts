@@ -59,7 +59,8 @@ const PARSERS = new Map<number | undefined, Parser>([
 
 const libraryParser: (id: number) => Parser = TYPES.getTypeParser
 
-const EXACT_TYPES: CustomTypesConfig = {
+/** The client of `queryOfLoad` must have these. The library is slow to take them with each statement. */
+export const EXACT_TYPES: CustomTypesConfig = {
   getTypeParser(id: number) {
     const parseItem = id === NUMERIC_ARRAY ? numberIfExact : PARSERS.get(ITEMS.get(id))
     if (!parseItem) return PARSERS.get(id) ?? libraryParser(id)
@@ -75,13 +76,11 @@ export async function queryOfLoad(
   parameters: readonly unknown[],
 ): Promise<QueryResult> {
   const values = parameters.map((parameter) => mapItems(parameter, inUtc))
-  const answer = await client
-    .query({ text, values, types: EXACT_TYPES })
-    .catch(async (error: unknown) => {
-      // The library reports an error before it has read the status that follows.
-      await client.query('').catch(() => undefined)
-      throw error
-    })
+  const answer = await client.query(text, values).catch(async (error: unknown) => {
+    // The library reports an error before it has read the status that follows.
+    await client.query('').catch(() => undefined)
+    throw error
+  })
   // Text without parameters may have several statements, each with a result.
   const results: Result<object>[] = Array.isArray(answer) ? answer : [answer]
   // After an error that a team's code has caught, a COMMIT rolls back without an error of its own.

@@ -6,7 +6,7 @@ import { sqlConnection } from '../../sql/operation-client.ts'
 import type { OperationConnection } from '../../sql/sql-operations.ts'
 import { isControl } from '../../sql/statement-kind.ts'
 import { connectTo, type PostgresqlConnection, query } from './connection.ts'
-import { queryOfLoad } from './load-query.ts'
+import { EXACT_TYPES, queryOfLoad } from './load-query.ts'
 import { openSession } from './query-session.ts'
 import { inspect } from './storage.ts'
 import { bind } from '../../../base/model/statements.ts'
@@ -84,11 +84,13 @@ class PostgresqlOperationConnection implements OperationConnection {
     login,
     role,
     isProxied,
+    options,
     signal: tooLate,
   }: ConnectOptions): Promise<PostgresqlOperationConnection> {
     // PgBouncer refuses a connection that begins with this setting.
     const settings = isProxied ? {} : { lockTimeoutMs: LOCK_TIMEOUT_MS }
-    const connection = await connectTo({ host, port }, login, { ...settings, tooLate })
+    const types = options['hasLoad'] === true ? EXACT_TYPES : undefined
+    const connection = await connectTo({ host, port }, login, { ...settings, tooLate, types })
     if (isProxied) return new PostgresqlOperationConnection(connection)
     try {
       const [row] = await query(connection.client, identityWithLimit('session'), [])
@@ -143,7 +145,8 @@ class PostgresqlOperationConnection implements OperationConnection {
 
   queryOwn(statement: string, parameters: readonly unknown[]): Promise<QueryResult> {
     this.warning = undefined
-    const prefix = isControl(wordsOf(statement)[0] ?? '') ? '' : this.selectPrefix
+    const prefix =
+      this.selectPrefix && !isControl(wordsOf(statement)[0] ?? '') ? this.selectPrefix : ''
     return queryOfLoad(this.#client, prefix + statement, parameters)
   }
 

@@ -111,15 +111,16 @@ export class LoadCall {
   }
 
   #request<Result>(send: () => Promise<Result>): Promise<Result> {
-    const stack = this.#options.keepsStacks && new Error('called').stack
+    // Only reading a stack is costly.
+    const caller = this.#options.keepsStacks && new Error('called')
     this.#sent += 1
-    const answer = this.#send(send, stack)
+    const answer = this.#send(send, caller)
     // A request that nobody awaits must not end the client's process.
     answer.catch(() => undefined)
     return answer
   }
 
-  async #send<Result>(send: () => Promise<Result>, stack: string | undefined): Promise<Result> {
+  async #send<Result>(send: () => Promise<Result>, caller: Error | undefined): Promise<Result> {
     // Another operation has the connection by now.
     if (this.#isOver) throw new Error('The call that got this function has ended.')
     this.#open += 1
@@ -127,7 +128,7 @@ export class LoadCall {
       this.#options.beforeRequest?.()
       return await send()
     } catch (error) {
-      if (stack !== undefined && error instanceof Error) error.stack += `\n${stack}`
+      if (caller && error instanceof Error) error.stack += `\n${caller.stack}`
       this.errors.push(error)
       throw error
     } finally {

@@ -12,6 +12,7 @@ export class ReceiptBook {
   readonly #sets = new Map<string, Map<string, string[]>>()
   /** The keys of the background load's sets, the one that was added to last at the end. */
   readonly #passing = new Set<string>()
+  #newestKey: string | undefined
   #passingReceipts = 0
   /** Made only when it is needed, because most loads never need it. */
   #index: ReceiptIndex | undefined
@@ -19,14 +20,15 @@ export class ReceiptBook {
   #outdated = 0
 
   add({ key, value, receipt }: GivenReceipt, isBackground = false): void {
-    const set = this.#sets.get(key) ?? new Map<string, string[]>()
+    const set = this.#sets.getOrInsertComputed(key, () => new Map())
     const ids = set.get(receipt) ?? []
-    if (!ids.includes(value)) this.#sets.set(key, set.set(receipt, ids.concat(value)))
+    if (!ids.includes(value)) set.set(receipt, ids.toSpliced(ids.length, 0, value))
     if (ids.length === 0) this.#index?.add(parseReceipt(receipt))
     this.sample ??= receipt
     if (!isBackground) return
-    this.#passing.delete(key)
+    if (key !== this.#newestKey) this.#passing.delete(key)
     this.#passing.add(key)
+    this.#newestKey = key
     if (ids.length === 0) this.#passingReceipts += 1
     if (this.#passingReceipts > MOST_BACKGROUND_RECEIPTS) this.#forgetOldest()
   }

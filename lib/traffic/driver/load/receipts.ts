@@ -17,21 +17,23 @@ export class ReceiptIndex {
 
   add(receipt: Receipt): void {
     const names = namesIn(receipt)
-    let shape = this.#shapes.find((known) => known.names.join() === names.join())
+    let shape = this.#shapes.find((known) => isSameList(known.names, names))
     if (!shape) {
       shape = { names, positions: new Map() }
       this.#shapes = [...this.#shapes, shape].toSorted((a, b) => b.names.length - a.names.length)
     }
-    shape.positions.set(keyOf(receipt, names), this.#receipts.length)
-    this.#receipts.push({ names: shape.names, values: valuesOf(receipt, names) })
+    const values = valuesOf(receipt, names)
+    shape.positions.set(keyOf(values), this.#receipts.length)
+    this.#receipts.push({ names: shape.names, values })
   }
 
   /** @returns -1 if it matches none */
   positionOf(answer: unknown): number {
     for (const { names, positions } of this.#shapes) {
-      const at = positions.get(keyOf(answer, names))
+      const stored = valuesOf(answer, names)
+      const at = positions.get(keyOf(stored))
       // NULL has the same text as 'null'.
-      if (at !== undefined && this.#matches(at, valuesOf(answer, names))) return at
+      if (at !== undefined && this.#matches(at, stored)) return at
     }
     // A column may spell a value in another way, as 9.50 for 9.5.
     for (const { names } of this.#shapes) {
@@ -91,6 +93,10 @@ function otherValues(value: unknown): unknown[] {
   ]
 }
 
-function keyOf(value: unknown, names: readonly string[]): string {
-  return valuesOf(value, names).map(textOf).join('\0')
+function isSameList(first: readonly string[], second: readonly string[]): boolean {
+  return first.length === second.length && first.every((name, at) => name === second[at])
+}
+
+function keyOf(values: readonly unknown[]): string {
+  return values.length === 1 ? textOf(values[0]) : values.map(textOf).join('\0')
 }
