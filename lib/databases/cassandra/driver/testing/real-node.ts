@@ -25,6 +25,15 @@ export async function startNode(
 ): Promise<RealNode> {
   const image = await LabImage.unpack(`cassandra-${version}`)
   onTestFinished(() => image.remove())
+  return serveNode(image, variables, prepare)
+}
+
+/** Like `startNode`, from an image that the caller removes. */
+export async function serveNode(
+  image: LabImage,
+  variables: Readonly<Record<string, string>> = {},
+  prepare?: (image: LabImage) => Promise<unknown>,
+): Promise<RealNode> {
   const [address, storage, jmx] = await Promise.all([freeAddress(), freeAddress(), freeAddress()])
   const ports = [
     `-Dcassandra.native_transport_port=${address.port}`,
