@@ -20,9 +20,9 @@ export class ReceiptBook {
   #outdated = 0
 
   add({ key, value, receipt }: GivenReceipt, isBackground = false): void {
-    const set = this.#sets.getOrInsertComputed(key, () => new Map())
+    const set = this.#sets.get(key) ?? new Map<string, string[]>()
     const ids = set.get(receipt) ?? []
-    if (!ids.includes(value)) set.set(receipt, ids.toSpliced(ids.length, 0, value))
+    if (!ids.includes(value)) this.#sets.set(key, set.set(receipt, ids.concat(value)))
     if (ids.length === 0) this.#index?.add(parseReceipt(receipt))
     this.sample ??= receipt
     if (!isBackground) return
