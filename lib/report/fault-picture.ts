@@ -130,7 +130,7 @@ function servedOver(
       late: countOf(
         served.filter((one) => one.doneNs - one.dueNs > SLOW_NS || ('stale' in one && one.stale)),
       ),
-      unrecorded: operationsThen.filter((one) => 'error' in one && isUnrecorded(one)).length,
+      unrecorded: countOf(operationsThen.filter((one) => 'error' in one && isUnrecorded(one))),
       p99Ms: served.length === 0 ? null : Math.round(latencyMs(served, 0.99)),
     }
   })

@@ -15,7 +15,8 @@ export const rateSchema = z.number(RATE_EXPECTED).refine(isRate, RATE_EXPECTED)
 
 /**
  * Operations of one zone that were due in the same second, and ended alike. They have the due time of the
- * first, and their latency is rounded up to two digits.
+ * first, and their latency is rounded up to two digits. Their only error is `NO_RECORD`, and such operations are
+ * counted when the load stops.
  */
 export const countedSchema = operationRecordSchema
   .pick({
@@ -26,6 +27,7 @@ export const countedSchema = operationRecordSchema
     outcome: true,
     forZone: true,
     latest: true,
+    error: true,
   })
   .extend({ count: z.int() })
 export type Counted = z.infer<typeof countedSchema>

@@ -117,7 +117,8 @@ export class Agent {
     if (loads.some(({ digest }) => digest === request.digest)) return
     const text = await this.#assemble(request)
     const orders = ordersSchema.parse(JSON.parse(text))
-    if ('plan' in orders && orders.plan.from) return this.#surge(orders, orders.plan)
+    if ('plan' in orders && orders.plan.from)
+      return this.#surge(orders, orders.plan, orders.part?.of)
     if (phase === 'running') throw new AgentRefusal('A schedule is loaded before the start.')
     await this.#state.keepSchedule(request.digest, text)
     if (phase === 'stopped') for (const loop of this.#loops.values()) loop.skipUntil(Infinity)
@@ -132,12 +133,12 @@ export class Agent {
   }
 
   /** A surge is not durable. If this process dies, its step lacks operations, and proves nothing. */
-  #surge(orders: Orders, { ratePerSecond, durationMs, from }: LoadPlan): void {
+  #surge(orders: Orders, { ratePerSecond, durationMs, from }: LoadPlan, pods = 1): void {
     if (this.status().phase !== 'running' || this.#isPaused || !this.#database) return
     // An order may be repeated, or overtaken by the next one.
     if (!from || from.ms <= this.#surgeFromMs) return
     this.#surgeFromMs = from.ms
-    this.#database.surgePerSecond = durationMs > 0 ? ratePerSecond : 0
+    this.#database.surgePerSecond = durationMs > 0 ? ratePerSecond / pods : 0
     this.#take(orders).start()
   }
 

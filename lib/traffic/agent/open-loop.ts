@@ -124,7 +124,7 @@ export class OpenLoop {
   }
 
   #next(): number | undefined {
-    for (let index = this.#passed; index < this.#agenda.endIndex; index += 1)
+    for (let index = this.#passed; index < this.#agenda.endIndex; index = this.#agenda.after(index))
       if (this.#agenda.has(index, this.#takeovers)) return index
     return undefined
   }

@@ -11,9 +11,13 @@ import { drawsAt } from './draws.ts'
 import { type LoadPlan, loadPlanSchema, NS_PER_MS, NS_PER_SECOND } from './load-plan.ts'
 import { WORKLOADS } from './workloads.ts'
 
+/** One of the pods that share a zone's slots, counted from 0. */
+const partSchema = z.object({ at: z.int(), of: z.int().positive() })
+export type Part = z.infer<typeof partSchema>
+
 /** What a client is given: its part of a load, or a list of operations. */
 export const ordersSchema = z.union([
-  clientSchema.extend({ plan: loadPlanSchema }),
+  clientSchema.extend({ plan: loadPlanSchema, part: partSchema.exactOptional() }),
   clientSchema.extend({
     operations: z.array(plannedOperationSchema).readonly(),
     isOneByOne: z.boolean().optional(),
@@ -41,12 +45,14 @@ export interface Agenda extends Client {
    * @param takeovers in their order
    */
   has(index: number, takeovers: readonly Takeover[]): boolean
+  /** The next index that it may have. */
+  after(index: number): number
   dueNs(index: number): number
   operation(index: number): PlannedOperation
 }
 
 export function agendaOf(orders: Orders): Agenda {
-  return 'plan' in orders ? generated(orders.plan, orders) : listed(orders)
+  return 'plan' in orders ? generated(orders.plan, orders, orders.part) : listed(orders)
 }
 
 /** The orders of each client of a load. */
@@ -77,15 +83,20 @@ export function* operationsOf(
   untilNs = Infinity,
 ): Generator<PlannedOperation> {
   const end = firstDueAt(agenda, untilNs)
-  for (let index = firstDueAt(agenda, fromNs); index < end; index += 1)
+  for (let index = firstDueAt(agenda, fromNs); index < end; index = agenda.after(index))
     if (agenda.has(index, [])) yield agenda.operation(index)
 }
 
 /**
  * This is an open loop: each slot has its time, no matter how the earlier operations ended. A slot is the same
  * operation for whichever client sends it, except that each client writes its own values.
+ * The pods of a zone take turns by the index alone, so only one of them can ever send a value.
  */
-function generated(plan: LoadPlan, { process, zone }: Client): Agenda {
+function generated(
+  plan: LoadPlan,
+  { process, zone }: Client,
+  part: Part = { at: 0, of: 1 },
+): Agenda {
   const { clients, ratePerSecond, workload, background } = plan
   const sender = { process, zone }
   const random = seededRandom(`${plan.seed}/${workload}`)
@@ -95,13 +106,22 @@ function generated(plan: LoadPlan, { process, zone }: Client): Agenda {
   const sinceNs = (index: number): number =>
     Math.floor(((index - firstIndex) * NS_PER_SECOND) / (length * ratePerSecond))
   const dueNs = (index: number): number => fromMs * NS_PER_MS + sinceNs(index)
+  // A pod's run has a slot of a lost zone for each of the other zones, so all pods get as many of those.
+  const run = length * Math.max(1, length - 1)
+  const runsToWait = (index: number): number =>
+    (part.at + part.of - (Math.floor(index / run) % part.of)) % part.of
   return {
     ...sender,
     isBackground: background === true,
     firstIndex,
     endIndex: firstIndex + slotCount(plan),
     dueNs,
+    after(index) {
+      const runs = runsToWait(index + 1)
+      return runs === 0 ? index + 1 : (Math.floor((index + 1) / run) + runs) * run
+    },
     has(index, takeovers) {
+      if (runsToWait(index) > 0) return false
       const owner = clients[index % length] ?? sender
       if (owner.process === process) return true
       const { away = [], isUnsure } =
@@ -152,6 +172,7 @@ function listed({ process, zone, operations, isOneByOne = false }: Schedule): Ag
     isOneByOne,
     isBackground,
     has: () => true,
+    after: (index) => index + 1,
     dueNs,
     operation,
   }

@@ -46,8 +46,8 @@ export function measureLoad(
   const sample = sampleOf(load, scope)
   const { failover } = sample
   const zones = [...new Set([...scope.zones.writes, ...scope.zones.reads])].toSorted()
-  const own = [...seen.logged.filter((one) => !isUnrecorded(one)), ...seen.background].filter(
-    ({ zone }) => zones.includes(zone),
+  const own = [...seen.logged, ...seen.background].filter(
+    (one) => zones.includes(one.zone) && !isUnrecorded(one),
   )
   const during = own.filter(({ dueNs }) => isIn(dueNs, sample))
   const taken = during.filter(({ forZone }) => forZone !== undefined)
@@ -56,7 +56,7 @@ export function measureLoad(
   const leftOut = [...(failover ? [waitingFor(failover)] : []), ...(load.searches ?? [])]
   const lengthNs = lengthOf(span) - timeIn(leftOut)(span)
   if (lengthNs <= 0) return undefined
-  const answers = sample.of(seen).filter((one) => !('error' in one && isUnrecorded(one)))
+  const answers = sample.of(seen).filter((one) => !isUnrecorded(one))
   const { bad, due } = shareIn(answers, span, (one) => !isServed(one))
   const usual = own.filter((one) => one.doneNs < sample.fromNs && isServed(one))
   const overload =

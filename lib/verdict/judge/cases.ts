@@ -62,7 +62,11 @@ export function onceForEach<Value>(compute: (one: Case) => Value): (one: Case) =
 function makeCases({ logged: all, background, busy, statedRate }: LoadRecord): Cases {
   const logged = all.filter((one) => !one.background)
   const seen: Case = { logged, background, excusedNs: () => 0 }
-  const recorded = { ...seen, logged: logged.map((one) => (isUnrecorded(one) ? served(one) : one)) }
+  const recorded = {
+    ...seen,
+    logged: logged.map(asRecorded),
+    background: background.map(asRecorded),
+  }
   const stalls = stallsIn(logged)
   const without = (busySpans: readonly Span[]): Case => {
     const ours = byZone((zone) => timeIn([...(stalls.get(zone) ?? []), ...busySpans]))
@@ -85,7 +89,7 @@ function makeCases({ logged: all, background, busy, statedRate }: LoadRecord): C
     }
     return {
       logged: recorded.logged.map(relieved),
-      background: background.map(relieved),
+      background: recorded.background.map(relieved),
       excusedNs: busyNs,
     }
   }
@@ -96,7 +100,9 @@ function makeCases({ logged: all, background, busy, statedRate }: LoadRecord): C
     // A wait asks many times a minute, and mostly needs none of these.
     get better() {
       return (better ??= [
-        ...(logged.some(isUnrecorded) ? [{ trouble: 'unrecorded' as const, ...recorded }] : []),
+        ...(logged.some(isUnrecorded) || background.some(isUnrecorded)
+          ? [{ trouble: 'unrecorded' as const, ...recorded }]
+          : []),
         ...(stalls.size > 0 ? [{ trouble: 'starved' as const, ...without([]) }] : []),
         ...(busy.length > 0 ? [{ trouble: 'busy' as const, ...without(busy) }] : []),
       ])
@@ -104,8 +110,8 @@ function makeCases({ logged: all, background, busy, statedRate }: LoadRecord): C
   }
 }
 
-function served(one: OperationRecord): OperationRecord {
-  return { ...one, outcome: 'ok', doneNs: one.dueNs }
+function asRecorded<One extends OperationRecord | Counted>(one: One): One {
+  return isUnrecorded(one) ? { ...one, outcome: 'ok', doneNs: one.dueNs } : one
 }
 
 /** The times in which the client of each zone stood still. */

@@ -7,13 +7,17 @@ import { isIn, type Span, timeIn } from './span.ts'
 /** Says which trouble of ours keeps a limit from being judged in these zones, and in this time. */
 export function troubleText(
   trouble: OwnTrouble,
-  { logged, busy }: LoadRecord,
+  { logged, background, busy }: LoadRecord,
   zones: readonly string[],
   span: Span,
 ): string {
-  const own = logged.filter(({ zone, dueNs }) => zones.includes(zone) && isIn(dueNs, span))
+  const isOwn = ({ zone, dueNs }: { zone: string; dueNs: number }): boolean =>
+    zones.includes(zone) && isIn(dueNs, span)
+  const own = logged.filter(isOwn)
   if (trouble === 'unrecorded') {
-    const silent = new Set(own.filter(isUnrecorded).map(({ zone }) => zone))
+    const silent = new Set(
+      [...own, ...background.filter(isOwn)].filter(isUnrecorded).map(({ zone }) => zone),
+    )
     return `Service in ${listOf([...silent])} was not measured, because the clients there were lost.`
   }
   if (trouble === 'starved')

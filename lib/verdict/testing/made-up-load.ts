@@ -62,7 +62,7 @@ export function madeUpLoad({ fate, hasRate = false, busy = [] }: MadeUp): LoadRe
     })
   const background = (hasRate ? ZONES : []).flatMap((zone) => {
     const tally = new OperationTally()
-    for (const one of send(zone, 40, 20)) if (one.error !== NO_RECORD) tally.add(one)
+    for (const one of send(zone, 40, 20)) tally.add(one)
     return tally.counted
   })
   return {

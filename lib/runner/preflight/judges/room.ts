@@ -22,6 +22,7 @@ import { findStorageClass, isClass, storageClassOf } from '../../../cluster/kube
 import { volumesAmong } from '../../../cluster/manifests/reserved-volume.ts'
 import { predictZone } from '../../../cluster/probes/volume-zone.ts'
 import type { RunOptions } from '../../../base/model/run-options.ts'
+import { podsFor } from '../../../base/model/rate-limits.ts'
 import { readNodePools } from '../../../cluster/kube/node-pools.ts'
 import { inScope } from '../../../cluster/manifests/transform/in-scope.ts'
 import { lastingTaints } from '../../../cluster/scheduling/taints.ts'
@@ -93,7 +94,7 @@ export async function judgeRoom(
   return notices
 }
 
-/** The most that one client has to send, if a database has a rate. That is when another one is lost. */
+/** The most that one zone has to send, if a database has a rate. That is when another one is lost. */
 export function clientPeakOf(
   { rates = {} }: { readonly rates?: RunOptions['rates'] | undefined },
   { zones }: Pick<TargetDescription, 'zones'>,
@@ -102,8 +103,13 @@ export function clientPeakOf(
   return most > 0 ? most / Math.max(1, zones.length - 1) : undefined
 }
 
-function onePod(kind: string, metadata: V1ObjectMeta, template: V1PodTemplateSpec): V1StatefulSet {
-  return { kind, metadata, spec: { replicas: 1, selector: {}, serviceName: '', template } }
+function podsOf(
+  kind: string,
+  metadata: V1ObjectMeta,
+  template: V1PodTemplateSpec,
+  replicas = 1,
+): V1StatefulSet {
+  return { kind, metadata, spec: { replicas, selector: {}, serviceName: '', template } }
 }
 
 /** One pod of each Deployment and Job, in the form of a StatefulSet. */
@@ -112,7 +118,7 @@ function companionsOf(objects: readonly ManifestObject[]): V1StatefulSet[] {
     const { kind = '', metadata = {}, spec } = setSchema.parse(object)
     const isOff = spec?.replicas === 0 || Reflect.get(spec ?? {}, 'suspend') === true
     const isCompanion = ['Deployment', 'Job'].includes(kind) && spec?.template?.spec && !isOff
-    return isCompanion ? onePod(kind, metadata, spec.template) : []
+    return isCompanion ? podsOf(kind, metadata, spec.template) : []
   })
 }
 
@@ -122,7 +128,7 @@ function clientsOf(scope: Scope | undefined, peak: number | undefined): V1Statef
     { ...agentSpec(peak), tolerations: [{ operator: 'Exists' }] },
     scope,
   )
-  return [onePod('A client at', { name: 'this rate' }, { spec })]
+  return [podsOf('A client at', { name: 'this rate' }, { spec }, podsFor(peak))]
 }
 
 /** The pods that will lack a node even when cordons, outages and other runs are over. */

@@ -10,8 +10,8 @@ const SILENT_AFTER_MS = 2500
  * doesn't answer. Silence alone is no reason, because a client that only we can't reach still sends its share.
  */
 export function awayZones({ context, places }: Pick<CheckedClients, 'context' | 'places'>): IsAway {
-  return (zone, silentMs) => {
-    const node = places.agents.find((agent) => agent.zone === zone)?.node
+  return (zone, silentMs, part = 0) => {
+    const node = (places.pods ?? places.agents).filter((pod) => pod.zone === zone)[part]?.node
     return context.faultState.caused.some((fault) => {
       const hit = hitOf({ name: fault.name, touches: fault.plan.touches }, { zone, node })
       if (!hit || hit === 'sick-zone' || places.healedBefore.includes(fault)) return false

@@ -150,25 +150,34 @@ test.for([true, undefined] as const)(
   },
 )
 
-test.each([60, 600])('at a rate of %i, a write that a surge loses fails the load', async (rate) => {
-  const sets: Sets = new Map()
-  const clients = new ModelClients({ name: 'load', zones, rate, surgesName: 'surge' }, (one) => {
-    const { kind, key, value = '' } = one
-    if (kind !== 'insert')
-      return { outcome: 'ok', found: (sets.get(key) ?? []).map((id) => ({ value: id })) }
-    sets.set(key, [...(sets.get(key) ?? []), value])
-    return { outcome: 'ok' }
-  })
-  await clients.run(5)
-  await clients.surge(['a', 'b'], 300, 20)
-  await clients.surge(['a', 'b'], 500, 20)
-  const written = [...sets.values()].flat()
-  expect(new Set(written).size).toBe(written.length)
-  expect(Math.max(...[...sets.values()].map(({ length }) => length))).toBeLessThan(80)
-  expect([...sets.values()].at(-1)?.pop()).toMatch(/^surge-/)
-  const records = await clients.stop()
-  const { background } = clients.reads
-  const { verdict, evidence } = checkDurability(records, { clockUncertaintyNs: 0, background })
-  expect(verdict).toBe('false')
-  expect(evidence.counts).toMatchObject({ acknowledged: written.length, lost: 1 })
-})
+test.each([
+  [60, 1],
+  [600, 2],
+])(
+  'at a rate of %i with %i pods, a write that a surge loses fails the load',
+  async (rate, pods) => {
+    const sets: Sets = new Map()
+    const clients = new ModelClients(
+      { name: 'load', zones, rate, pods, surgesName: 'surge' },
+      (one) => {
+        const { kind, key, value = '' } = one
+        if (kind !== 'insert')
+          return { outcome: 'ok', found: (sets.get(key) ?? []).map((id) => ({ value: id })) }
+        sets.set(key, [...(sets.get(key) ?? []), value])
+        return { outcome: 'ok' }
+      },
+    )
+    await clients.run(5)
+    await clients.surge(['a', 'b'], 300, 20)
+    await clients.surge(['a', 'b'], 500, 20)
+    const written = [...sets.values()].flat()
+    expect(new Set(written).size).toBe(written.length)
+    expect(Math.max(...[...sets.values()].map(({ length }) => length))).toBeLessThan(80)
+    expect([...sets].findLast(([key]) => key.startsWith('surge-'))?.[1].pop()).toMatch(/^surge-/)
+    const records = await clients.stop()
+    const { background } = clients.reads
+    const { verdict, evidence } = checkDurability(records, { clockUncertaintyNs: 0, background })
+    expect(verdict).toBe('false')
+    expect(evidence.counts).toMatchObject({ acknowledged: written.length, lost: 1 })
+  },
+)

@@ -17,7 +17,7 @@ export interface BackgroundResult extends BackgroundWrites {
 
 export interface BackgroundReader
   extends Omit<LastReader, 'records'>, Omit<SiftOptions, 'lastReadsNs'> {
-  readonly fleet: Pick<AgentFleet, 'agents' | 'endBackground' | 'takeBackground' | 'lendReceipts'>
+  readonly fleet: Pick<AgentFleet, 'pods' | 'backgroundBlocks' | 'takeBackground' | 'lendReceipts'>
   readonly reads: LaterReads
   /** Set for a team's load: those of the logged operations, and of earlier loads. */
   readonly otherReceipts?: readonly string[] | undefined
@@ -31,8 +31,8 @@ const MOST_IN_DOUBT = 3_000_000
 const MOST_LATE_SETS = 100
 
 /** Nothing is known of a background load's writes before its last reads. */
-export function unreadBackground({ agents }: Pick<AgentFleet, 'agents'>): BackgroundResult {
-  const counted = agents.flatMap(({ history }) => history.background.tally.counted)
+export function unreadBackground({ pods }: Pick<AgentFleet, 'pods'>): BackgroundResult {
+  const counted = pods.flatMap(({ history }) => history.background.tally.counted)
   return { kept: 0, unjudged: countOf(counted.filter(isAcknowledged)), records: [] }
 }
 
@@ -40,7 +40,7 @@ export function unreadBackground({ agents }: Pick<AgentFleet, 'agents'>): Backgr
 export async function readBackground(reader: BackgroundReader): Promise<BackgroundResult> {
   const { fleet, otherReceipts } = reader
   const { unjudged: acknowledged } = unreadBackground(fleet)
-  const blocks = fleet.endBackground()
+  const blocks = fleet.backgroundBlocks()
   const isRepeated = repeatedReceipts(reader)
   const size = otherReceipts ? 1 : BLOCKS_IN_A_BATCH
   const inDoubt: OperationRecord[] = []
@@ -100,7 +100,7 @@ function repeatedReceipts({
   for (const receipt of otherReceipts) others.add(receipt)
   return ReceiptHashes.repeatedIn([
     others,
-    ...fleet.agents.map(({ history }) => history.background.receipts),
+    ...fleet.pods.map(({ history }) => history.background.receipts),
   ])
 }
 

@@ -54,6 +54,8 @@ export interface CheckedClients {
   /** Where the clients run, and the faults that were over before they came. */
   readonly places: {
     readonly agents: readonly { readonly zone: string; readonly node: string | undefined }[]
+    /** With those that send only background load, in the order of their parts. */
+    readonly pods?: readonly { readonly zone: string; readonly node: string | undefined }[]
     readonly healedBefore: readonly FaultRecord[]
   }
   nowNs(): number

@@ -52,7 +52,7 @@ export class ClientsReads {
     busy: hostBusy,
     servers,
   }: Pick<LoadFacts, 'busy' | 'servers'> = NO_LOAD_FACTS): LoadFacts {
-    const logs = this.#readers.fleet.agents.map(({ history }) => history)
+    const logs = this.#readers.fleet.pods.map(({ history }) => history)
     const facts = {
       ...this.#readers.facts,
       ...(servers && { servers: [...servers] }),

@@ -393,13 +393,7 @@ export class Clients {
   #write(histories: readonly ZoneHistory[]): Promise<void> {
     const { context, subject } = this
     const below = this.#folder ?? nextHistoryFolder(context, subject)
-    return writeHistories(
-      context,
-      { subject, below },
-      histories,
-      this.#fleet.agents,
-      this.loadFacts,
-    )
+    return writeHistories(context, { subject, below }, histories, this.#fleet.pods, this.loadFacts)
   }
 
   /** The checks that `expect()` offers. */

@@ -18,6 +18,7 @@ import { KeptWrites } from './earlier-writes.ts'
 import { chooseOwnLoad } from './own-load.ts'
 import { peakRateOf, statedRateOf } from './stated-rate.ts'
 import { DEFAULT_RATE_PER_ZONE, type LoadFacts } from '../../../base/model/rate.ts'
+import { podsFor } from '../../../base/model/rate-limits.ts'
 import { checkCostOf } from '../../../traffic/workloads/check-cost.ts'
 import { GROUP_SPAN_MS } from '../../../traffic/workloads/set.ts'
 import { mostOperationsOf, refuseLimit } from '../../../base/model/statements.ts'
@@ -78,7 +79,7 @@ export async function installClients(
   const rate = ofApplication ? undefined : statedRateOf(context, params)
   const wanted = resolveZones(params.zones ?? run.target.zones, run.target)
   const perZone = rate?.perZone ?? params.ratePerSecond ?? DEFAULT_RATE_PER_ZONE
-  const peakPerSecond = peakRateOf(perZone, wanted.length)
+  const peakPerSecond = peakRateOf(perZone, wanted.length, rate !== undefined)
   const gate = await gateOfConsent(context, {
     perSecond: wanted.length * Math.max(perZone, params.isTrial ? DEFAULT_RATE_PER_ZONE : 0),
     callsApplication: ofApplication !== undefined,
@@ -111,7 +112,7 @@ export async function installClients(
       dataName,
       login,
       options,
-      ...(rate && { statedPerSecond: rate.perZone }),
+      ...(rate && { statedPerSecond: rate.perZone / podsFor(peakPerSecond) }),
     },
   }
   const fleet = await AgentFleet.install({
@@ -144,8 +145,8 @@ export async function installClients(
     const first = load.background && { ...load.background.plan, durationMs: GROUP_SPAN_MS }
     refuseLimit(statements, () => Math.max(largestSet(load.plan), first ? largestSet(first) : 0))
   }
-  const agents = await Promise.all(
-    fleet.agents.map(async ({ zone, pod: name }) => {
+  const pods = await Promise.all(
+    fleet.pods.map(async ({ zone, pod: name }) => {
       const { spec } = await run.cluster.core.readNamespacedPod({
         namespace: deployment.workload.namespace,
         name,
@@ -170,7 +171,8 @@ export async function installClients(
   }
   const isAboutSpeed =
     !ofApplication && (isHeavy || rate !== undefined || run.options.goals?.p99Ms !== undefined)
-  const places = { agents, healedBefore }
+  const agents = pods.filter((_, at) => fleet.pods[at]?.part === 0)
+  const places = { agents, pods, healedBefore }
   const searchLimits = (): Bound[] => [
     { value: gate?.mostPerSecond() ?? Infinity, why: MOST_BY_CONSENT },
     { value: Math.floor((1000 * (mostOperations ?? Infinity)) / SEARCH_MS), why: MOST_BY_IDS },

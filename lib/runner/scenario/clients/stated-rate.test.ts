@@ -66,5 +66,6 @@ test.for([
 
 test('a rate is refused if the clients that a fault spares could not send it', () => {
   expect(peakRateOf(3000, 3)).toBe(4500)
+  expect(peakRateOf(3000, 2, true)).toBe(6000)
   expect(() => peakRateOf(3000, 2)).toThrow('would have to send 6000')
 })

@@ -45,13 +45,14 @@ export function statedRateOf(
 }
 
 /**
- * The most that one of so many clients has to send, which is when another one is lost.
+ * The most that one of so many zones has to send, which is when another one is lost.
  *
+ * @param isStated whether the rate is a stated one, which the pods of a zone can share
  * @throws PreflightError if that is more than a client can send
  */
-export function peakRateOf(perZone: number, clients: number): number {
+export function peakRateOf(perZone: number, clients: number, isStated = false): number {
   const peak = (perZone * clients) / Math.max(1, clients - 1)
-  if (peak <= MOST_RATE_PER_CLIENT) return peak
+  if (isStated || peak <= MOST_RATE_PER_CLIENT) return peak
   throw new PreflightError(
     `After the loss of a zone, each client would have to send ${Math.ceil(peak)} operations a second, but it can send only ${MOST_RATE_PER_CLIENT}.`,
     { hint: 'Lower the rate.' },

@@ -19,13 +19,14 @@ import { ownPod, type PodRules, RESTRICTED } from '../../../cluster/manifests/ow
 import { selectionOf, tolerating } from '../../../cluster/manifests/transform/in-scope.ts'
 import { requestsOf } from '../../../cluster/scheduling/pod-requests.ts'
 import { CANARY_IMAGE } from '../../../faults/canary.ts'
+import { podsFor } from '../../../base/model/rate-limits.ts'
 import { agentSpec } from '../../../traffic/agent/remote/agent-pod.ts'
 
 /** Room in one zone for a pod, for the faults' pods on its node, and for a client. */
 export interface Need {
   readonly pod: V1Pod
   readonly zone: string
-  /** The most operations a second that the client may have to send. */
+  /** The most operations a second that the zone's clients may have to send. */
   readonly peakPerSecond?: number | undefined
 }
 
@@ -47,9 +48,11 @@ export function requestsFor(
   { pod, peakPerSecond = 0 }: Need,
   isLean = false,
 ): Record<'main' | 'client' | 'fault', Requests> {
+  const { containers } = agentSpec(peakPerSecond)
+  const ofAll = Array.from({ length: podsFor(peakPerSecond) }, () => containers).flat()
   return {
     main: quantitiesOf(isLean ? pod : atMemoryLimit(pod)),
-    client: quantitiesOf(atMemoryLimit({ spec: agentSpec(peakPerSecond) })),
+    client: quantitiesOf(atMemoryLimit({ spec: { containers: ofAll } })),
     fault: FAULT_POD,
   }
 }

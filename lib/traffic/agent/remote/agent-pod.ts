@@ -6,6 +6,7 @@ import type {
   V1PodSpec,
   V1PreferredSchedulingTerm,
 } from '@kubernetes/client-node'
+import { podsFor } from '../../../base/model/rate-limits.ts'
 import { AGENT_ROLE, ROLE_LABEL } from '../../../base/model/run-label.ts'
 import { LOGIN_FOLDER, type SecretProjection } from '../../driver/login/login-files.ts'
 import { HOSTNAME_LABEL } from '../../../cluster/kube/autoscalers.ts'
@@ -36,7 +37,8 @@ const CPU_MS_PER_OPERATION = 0.2
 /** An agent that is cut off keeps its records for as long as a fault can last. */
 const SPOOL = { seconds: 20 * 60, bytesPerOperation: 400 } as const
 
-function needsOf(perSecond: number): Record<'cpu' | 'memory' | 'disk', string> {
+function needsOf(ofZone: number): Record<'cpu' | 'memory' | 'disk', string> {
+  const perSecond = ofZone / podsFor(ofZone)
   const spoolMib = (perSecond * SPOOL.seconds * SPOOL.bytesPerOperation) / 2 ** 20
   return {
     cpu: `${Math.max(20, Math.ceil(perSecond * CPU_MS_PER_OPERATION))}m`,
@@ -45,7 +47,7 @@ function needsOf(perSecond: number): Record<'cpu' | 'memory' | 'disk', string> {
   }
 }
 
-/** The pod of an agent at this rate, as far as the scheduler looks at its size. */
+/** One of the pods of a zone with this rate, as far as the scheduler looks at its size. */
 export function agentSpec(perSecond: number): Readonly<V1PodSpec> {
   const { disk: _, ...requests } = needsOf(perSecond)
   const resources = { requests, limits: { memory: MEMORY_LIMIT } }
@@ -62,7 +64,7 @@ export interface AgentPlace extends PodRules {
   readonly labels: Readonly<Record<string, string>>
   /** The Secrets with the client's login; empty if it needs none. */
   readonly login: readonly SecretProjection[]
-  /** The most operations a second that it may have to send. */
+  /** The most operations a second that its zone may have to send. */
   readonly peakPerSecond?: number | undefined
   /** The arguments of the agent's program; default: it serves. */
   readonly args?: readonly string[]

@@ -48,13 +48,32 @@ export class BackgroundLog {
     this.#keep(raw)
   }
 
-  /** Adds the writes that were due but left no record, as `completeHistory` does. */
-  complete(agenda: Agenda, untilNs: number, takeovers: readonly Takeover[]): void {
+  /**
+   * Adds the writes that were due but left no record, as `completeHistory` does.
+   *
+   * @param fleet the logs of all agents. If given, the operations without a record are counted too, except for
+   *   those that another zone has sent in this one's place.
+   */
+  complete(
+    agenda: Agenda,
+    untilNs: number,
+    takeovers: readonly Takeover[],
+    fleet?: readonly BackgroundLog[],
+  ): void {
     const end = firstDueAt(agenda, untilNs)
-    for (let index = agenda.firstIndex; index < end; index += 1) {
+    const load = agenda.process.slice(0, -agenda.zone.length)
+    const senders = (fleet ?? []).flatMap((log) =>
+      [...log.#recorded.keys()]
+        .filter((process) => process.startsWith(load))
+        .map((process) => ({ log, process })),
+    )
+    for (let index = agenda.firstIndex; index < end; index = agenda.after(index)) {
       if (this.#isMarked(agenda.process, index) || !agenda.has(index, takeovers)) continue
       const record = withoutRecord(agenda, index)
       if (record.kind === 'insert') this.#keep({ incarnation: 0, startClockNs: 0, record })
+      const isTakenOver =
+        !record.forZone && senders.some(({ log, process }) => log.#isMarked(process, index))
+      if (fleet && !isTakenOver) this.tally.add(record)
     }
   }
 

@@ -16,6 +16,8 @@ export class ChunkReader {
   readonly #records: RawRecord[] = []
   readonly #unpack = recordUnpacker()
   readonly #receipts: ReceiptLog | undefined
+  /** By incarnation and stretch of ten seconds: the time of a record in the last chunk. */
+  readonly #moments = new Map<string, { incarnation: number; clockNs: number }>()
   #last = 0
 
   /** @param receipts gets those of the records */
@@ -56,6 +58,8 @@ export class ChunkReader {
       }
       this.#last = chunk
       this.busy.push(...busy)
+      const clockNs = startClockNs + (records.at(-1)?.doneNs ?? 0)
+      this.#moments.set(`${incarnation} ${Math.floor(clockNs / 1e10)}`, { incarnation, clockNs })
       this.#receipts?.add(receiptsIn(records.filter(({ background }) => !background)))
       for (const record of records) {
         const raw = { incarnation, startClockNs, record: this.#unpack(record) }
@@ -70,6 +74,15 @@ export class ChunkReader {
       )
     }
     return status
+  }
+
+  /** What `records` would say of the times of all chunks. */
+  clockError(clocks: ClockMap): { readonly uncertaintyNs: number; readonly unmeasured: number } {
+    const errorsNs = [...this.#moments.values()].flatMap(({ incarnation, clockNs }) =>
+      clocks.knows(incarnation) ? clocks.toRun(incarnation, clockNs).uncertaintyNs : [],
+    )
+    const unmeasured = this.#moments.size - errorsNs.length
+    return { uncertaintyNs: Math.ceil(Math.max(0, ...errorsNs)), unmeasured }
   }
 
   /**

@@ -8,6 +8,7 @@ import { accessInZone, type OperationAccess } from '../../driver/client/access.t
 import { type Agenda, agendaOf, type Orders, ordersOf } from '../../workloads/agenda.ts'
 import { completeHistory } from '../../workloads/complete-history.ts'
 import type { LoadPlan } from '../../workloads/load-plan.ts'
+import { ordersOfPart } from '../../workloads/parts.ts'
 import { AgentFollower } from './follow-agent.ts'
 import { type FleetOptions, installAgents } from './install-agents.ts'
 import { type IsAway, LoadShares } from './load-shares.ts'
@@ -35,13 +36,13 @@ interface Member {
   follower?: AgentFollower
   isLost: boolean
   /** In the order in which they were loaded. After `untilNs`, nothing of the schedule was sent. */
-  readonly loads: { readonly agenda: Agenda; untilNs?: number }[]
+  readonly loads: { readonly agenda: Agenda; untilNs?: number; readonly isSurge?: true }[]
 }
 
 /** Time between the order to start and the start, so that all agents have received the order. */
 const HEAD_START_NS = 1.5e9
 
-/** The agents of a scenario, one in each zone. */
+/** The agents of a scenario. Each zone has the same number of them. */
 export class AgentFleet implements Disposable {
   /** The journal's ids of its objects. */
   readonly changes: readonly string[]
@@ -49,6 +50,7 @@ export class AgentFleet implements Disposable {
   readonly #members: readonly Member[]
   readonly #receipts: ReceiptLog
   #startRunNs: number | undefined
+  #hasStopped = false
 
   /**
    * Starts the agents and compares their clocks. Everything that this makes is in the journal.
@@ -74,8 +76,18 @@ export class AgentFleet implements Disposable {
     this.#members = members
   }
 
+  /** The first agent of each zone, which sends its logged load. */
   get agents(): readonly RemoteAgent[] {
+    return this.pods.filter(({ part }) => part === 0)
+  }
+
+  /** All agents, zone by zone. */
+  get pods(): readonly RemoteAgent[] {
     return this.#members.map(({ agent }) => agent)
+  }
+
+  get podsPerZone(): number {
+    return this.pods.length / this.agents.length
   }
 
   get isStarted(): boolean {
@@ -105,11 +117,11 @@ export class AgentFleet implements Disposable {
     )
   }
 
-  /** Gives each zone's agent its schedules; those of lost agents are dropped. */
+  /** Gives each zone's agents their schedules; those of lost agents are dropped. */
   async load(orders: readonly Orders[], database: OperationAccess): Promise<void> {
     await Promise.all(
       this.#present.map(async ({ agent, loads }) => {
-        for (const own of orders.filter(({ zone }) => zone === agent.zone)) {
+        for (const own of this.#ordersFor(agent, orders)) {
           await untilReached(() => agent.load(own, accessInZone(database, agent.zone)))
           loads.push({ agenda: agendaOf(own) })
         }
@@ -124,16 +136,14 @@ export class AgentFleet implements Disposable {
    */
   async surge(plan: LoadPlan, database: OperationAccess): Promise<void> {
     const told = this.#present.flatMap(({ agent, loads }) =>
-      ordersOf(plan)
-        .filter(({ zone }) => zone === agent.zone)
-        .map(async (own) => {
-          const replaced = loads.filter(({ agenda }) => agenda.process === own.process)
-          // An agent may get an order without confirming it.
-          loads.push({ agenda: agendaOf(own) })
-          await agent.load(own, accessInZone(database, agent.zone))
-          const untilNs = this.#options.runNowNs() - this.startRunNs + HEAD_START_NS
-          for (const load of replaced) load.untilNs ??= untilNs
-        }),
+      this.#ordersFor(agent, ordersOf(plan)).map(async (own) => {
+        const replaced = loads.filter(({ agenda }) => agenda.process === own.process)
+        // An agent may get an order without confirming it.
+        loads.push({ agenda: agendaOf(own), isSurge: true })
+        await agent.load(own, accessInZone(database, agent.zone))
+        const untilNs = this.#options.runNowNs() - this.startRunNs + HEAD_START_NS
+        for (const load of replaced) load.untilNs ??= untilNs
+      }),
     )
     await Promise.allSettled(told)
     await Promise.all(told)
@@ -153,10 +163,12 @@ export class AgentFleet implements Disposable {
     const shares = isAway && new LoadShares(this.#members, isAway, this.#options.events)
     await Promise.all(
       this.#present.map(async (member) => {
+        // An agent that was given the same empty list again has nothing to start.
+        if (!isFirst && member.agent.status?.phase === 'stopped') return
         await untilReached((attempt) =>
           isFirst ? member.agent.start(startRunNs, attempt > 1) : member.agent.goOn(),
         )
-        const share = shares && (() => shares.of(member.agent.zone))
+        const share = shares && (() => shares.of(member.agent.zone, member.agent.part))
         member.follower = new AgentFollower(member.agent, this.#options.events, share)
       }),
     )
@@ -213,6 +225,8 @@ export class AgentFleet implements Disposable {
       }),
     )
     this.#options.gate?.leave()
+    if (!this.#hasStopped) this.#completeBackground()
+    this.#hasStopped = true
   }
 
   /** Closes the connections; the journal undoes the installation. */
@@ -224,20 +238,15 @@ export class AgentFleet implements Disposable {
     }
   }
 
-  /** Completes the logs of the background load, after its stop. It returns the numbers of their blocks. */
-  endBackground(): number[] {
-    const blocks = this.#members.flatMap(({ agent: { history, takeovers }, loads }) => {
-      for (const { agenda, untilNs = 0 } of loads.filter((load) => load.agenda.isBackground))
-        history.background.complete(agenda, untilNs, takeovers.of(agenda.process))
-      history.background.end()
-      return history.background.blocks
-    })
+  /** The numbers of the blocks in the logs of the background load. */
+  backgroundBlocks(): number[] {
+    const blocks = this.pods.flatMap(({ history }) => history.background.blocks)
     return [...new Set(blocks)].toSorted((a, b) => a - b)
   }
 
   /** Removes the records of these blocks from the logs of the background load, and returns them. */
   takeBackground(blocks: readonly number[]): OperationRecord[] {
-    return this.agents.flatMap(({ history, clocks }) => {
+    return this.pods.flatMap(({ history, clocks }) => {
       const raw = blocks.flatMap((block) => history.background.take(block))
       return history.records(clocks, this.startRunNs, raw).records
     })
@@ -245,18 +254,40 @@ export class AgentFleet implements Disposable {
 
   /** The outcomes of all operations, zone by zone, without the background load. */
   histories(): ZoneHistory[] {
-    return this.#members.map((member) => this.#history(member))
+    return this.#members.flatMap((member) => (member.agent.part === 0 ? this.#history(member) : []))
   }
 
   get #present(): Member[] {
     return this.#members.filter(({ isLost }) => !isLost)
   }
 
+  #ordersFor({ zone, part }: RemoteAgent, orders: readonly Orders[]): Orders[] {
+    const present = this.#present.flatMap(({ agent }) => (agent.zone === zone ? agent.part : []))
+    return orders
+      .filter((one) => one.zone === zone)
+      .map((one) => ordersOfPart(one, { at: part, of: this.podsPerZone }, present))
+  }
+
+  /** Adds what left no record to the logs of the background load, after its stop. */
+  #completeBackground(): void {
+    const logs = this.pods.map(({ history }) => history.background)
+    for (const { agent, loads } of this.#members) {
+      for (const { agenda, untilNs = 0, isSurge } of loads) {
+        if (!agenda.isBackground) continue
+        const takeovers = agent.takeovers.of(agenda.process)
+        // Nobody knows just when a surge was replaced, so its missing operations may never have been due.
+        agent.history.background.complete(agenda, untilNs, takeovers, isSurge ? undefined : logs)
+      }
+    }
+    for (const log of logs) log.end()
+  }
+
   #history({ agent, loads, isLost }: Member): ZoneHistory {
-    const { records, uncertaintyNs, unmeasured } = agent.history.records(
-      agent.clocks,
-      this.startRunNs,
-    )
+    const own = agent.history.records(agent.clocks, this.startRunNs)
+    const { records } = own
+    // The records of the zone's other agents join the history if their sets are in doubt.
+    const others = this.pods.filter(({ zone, part }) => zone === agent.zone && part > 0)
+    const clocks = [own, ...others.map((other) => other.history.clockError(other.clocks))]
     // If nobody has stopped a load, the operations that are due later were not sent yet.
     const nowNs = this.#options.runNowNs() - this.startRunNs
     const whole = loads.flatMap(({ agenda, untilNs = nowNs }) =>
@@ -267,10 +298,10 @@ export class AgentFleet implements Disposable {
     return {
       zone: agent.zone,
       records: whole.toSorted((a, b) => a.dueNs - b.dueNs),
-      uncertaintyNs,
+      uncertaintyNs: Math.max(...clocks.map(({ uncertaintyNs }) => uncertaintyNs)),
       isLost,
       withoutRecord: whole.length - records.length,
-      unmeasured,
+      unmeasured: clocks.reduce((sum, { unmeasured }) => sum + unmeasured, 0),
     }
   }
 
@@ -282,7 +313,7 @@ export class AgentFleet implements Disposable {
     this.#options.events.emit({
       kind: 'agent.lost',
       subject: `zone/${member.agent.zone}`,
-      text: `The agent of zone ${member.agent.zone} could not be asked: what it did after its last report is unknown.`,
+      text: `${member.agent.title} could not be asked: what it did after its last report is unknown.`,
       data: { pod: member.agent.pod, lastChunk: member.agent.history.last },
     })
   }

@@ -64,12 +64,12 @@ export class AgentFollower {
     const { incarnation } = await agent.readOn()
     this.#incarnation = incarnation
     if (known !== undefined && incarnation !== known) {
-      this.#tell('agent.restarted', `The agent of zone ${agent.zone} was started again.`)
+      this.#tell('agent.restarted', `${agent.title} was started again.`)
     }
     if (!agent.clocks.knows(incarnation)) await agent.compareClocks()
     if (this.#isSilent) {
       this.#isSilent = false
-      this.#tell('agent.back', `The agent of zone ${agent.zone} answers again.`)
+      this.#tell('agent.back', `${agent.title} answers again.`)
     }
     this.#heardAtMs = performance.now()
     if (this.#share) await agent.takeOver(this.#share())
@@ -83,7 +83,7 @@ export class AgentFollower {
     const seconds = (silentMs / 1000).toFixed(0)
     this.#tell(
       'agent.silent',
-      `The agent of zone ${this.#agent.zone} has not answered for ${seconds} s; it goes on by itself.`,
+      `${this.#agent.title} has not answered for ${seconds} s; it goes on by itself.`,
     )
   }
 

@@ -1,5 +1,6 @@
 import type { DatabaseAccess } from '../../../base/model/database-access.ts'
 import { InconclusiveError } from '../../../base/model/errors.ts'
+import { podsFor } from '../../../base/model/rate-limits.ts'
 import type { Zone } from '../../../base/model/target.ts'
 import { randomLetters } from '../../../base/std/ids.ts'
 import { type ChangeLog, deletionOf, type EventSink } from '../../../cluster/kube/changes.ts'
@@ -30,9 +31,9 @@ export interface FleetOptions extends PodRules {
   readonly labels: Readonly<Record<string, string>>
   /** The database's credentials and TLS settings; their Secrets are mounted. */
   readonly access?: DatabaseAccess
-  /** One agent for each zone; zones without a node are left out. */
+  /** Zones without a node are left out. */
   readonly zones: readonly Zone[]
-  /** The most operations a second that one of them may have to send. */
+  /** The most operations a second that one zone may have to send. It gets as many agents as that needs. */
   readonly peakPerSecond?: number
   readonly gate?: SendingGate | undefined
   /** The run's clock, nanoseconds since its start. */
@@ -53,11 +54,15 @@ export async function installAgents(
       body: agentConfigMap(name, labels, bundle),
     }),
   )
+  const parts = Array.from({ length: podsFor(options.peakPerSecond) }, (_, part) => part)
   const started = await Promise.all(
     zones
       .filter(({ nodes }) => nodes.length > 0)
-      .map((zone) =>
-        bringUp(options, { name: `${name}-${zone.name}`, configMap: name, zone }, receipts),
+      .flatMap((zone) =>
+        parts.map((part) => {
+          const pod = `${name}-${zone.name}${part === 0 ? '' : `-${part + 1}`}`
+          return bringUp(options, { name: pod, configMap: name, zone, part }, receipts)
+        }),
       ),
   )
   return {
@@ -68,11 +73,16 @@ export async function installAgents(
 
 async function bringUp(
   options: FleetOptions,
-  place: { readonly name: string; readonly configMap: string; readonly zone: Zone },
+  place: {
+    readonly name: string
+    readonly configMap: string
+    readonly zone: Zone
+    readonly part: number
+  },
   receipts: ReceiptLog,
 ): Promise<{ agent: RemoteAgent; change: string }> {
   const { cluster, namespace, labels, pulls, ownPods, access, events, runNowNs } = options
-  const { name: pod, zone } = place
+  const { name: pod, zone, part } = place
   const names = zone.nodes.map(({ name }) => name)
   const nodes = await readNodes(cluster, names)
   const change = await create(options, 'Pod', pod, () =>
@@ -90,14 +100,14 @@ async function bringUp(
     }),
   )
   const transport = await reachAgent(cluster, { namespace, pod })
-  const agent = new RemoteAgent({ zone: zone.name, pod }, transport, runNowNs, receipts)
+  const agent = new RemoteAgent({ zone: zone.name, pod, part }, transport, runNowNs, receipts)
   await untilReached(() => agent.compareClocks())
   await untilReached(() => agent.readOn())
   const [sample] = agent.clocks.samples
   events.emit({
     kind: 'agent.ready',
     subject: `zone/${zone.name}`,
-    text: `The agent of zone ${zone.name} is asked by ${transport.name === 'proxy' ? "the API server's proxy" : 'exec'}.`,
+    text: `${agent.title} is asked by ${transport.name === 'proxy' ? "the API server's proxy" : 'exec'}.`,
     data: { pod, transport: transport.name, clockUncertaintyNs: sample?.uncertaintyNs },
   })
   return { agent, change }

@@ -1,13 +1,14 @@
-import type { OperationRecord } from '../../../base/model/operation.ts'
+import { NO_RECORD, type OperationRecord } from '../../../base/model/operation.ts'
 import type { Counted } from '../../../base/model/rate.ts'
 
 /** Counts the operations of one zone. Its size depends on the time, and hardly on the rate. */
 export class OperationTally {
   readonly #counted = new Map<string, Counted>()
 
-  add({ zone, kind, dueNs, doneNs, outcome, forZone, latest }: OperationRecord): void {
+  add({ zone, kind, dueNs, doneNs, outcome, forZone, latest, error }: OperationRecord): void {
+    const isUnrecorded = error === NO_RECORD
     const latencyMs = roundedUp((doneNs - dueNs) / 1e6)
-    const key = `${Math.floor(dueNs / 1e9)} ${latencyMs} ${kind} ${outcome} ${forZone} ${latest}`
+    const key = `${Math.floor(dueNs / 1e9)} ${latencyMs} ${kind} ${outcome} ${forZone} ${latest} ${isUnrecorded}`
     const known = this.#counted.get(key)
     if (known) known.count += 1
     if (known && known.dueNs <= dueNs) return
@@ -16,6 +17,7 @@ export class OperationTally {
       ...first,
       ...(forZone && { forZone }),
       ...(latest && { latest }),
+      ...(isUnrecorded && { error }),
       count: known?.count ?? 1,
     })
   }

@@ -33,6 +33,8 @@ const LOAD_MS = 30_000
 export class RemoteAgent {
   readonly zone: string
   readonly pod: string
+  /** Its position among the agents of its zone. Only the first has a logged load. */
+  readonly part: number
   readonly transport: Transport
   readonly clocks = new ClockMap()
   readonly history: ChunkReader
@@ -49,7 +51,7 @@ export class RemoteAgent {
    * @param receipts those of its fleet
    */
   constructor(
-    about: { readonly zone: string; readonly pod: string },
+    about: { readonly zone: string; readonly pod: string; readonly part?: number },
     transport: Transport,
     runNowNs: () => number,
     receipts: ReceiptLog = new ReceiptLog(),
@@ -57,9 +59,15 @@ export class RemoteAgent {
     this.#receipts = receipts
     this.zone = about.zone
     this.pod = about.pod
+    this.part = about.part ?? 0
     this.transport = transport
     this.history = new ChunkReader(about.pod, receipts)
     this.#runNowNs = runNowNs
+  }
+
+  /** Its name at the start of a sentence. */
+  get title(): string {
+    return `${this.part === 0 ? 'The agent' : `Agent ${this.part + 1}`} of zone ${this.zone}`
   }
 
   /** Compares the clock of the agent's present incarnation with the run's. */

@@ -8,11 +8,13 @@ export interface PlainLoad extends Pick<AnyLoadParams, 'sets' | 'isTrial' | 'rat
   /** As the setting. */
   readonly rate?: number
   readonly surgesName?: string
+  /** In each zone. By default, as many as the rate needs. */
+  readonly pods?: number
 }
 
 /** The load that a scenario's clients would get on a cluster. */
 export function plainLoad(
-  { name, zones, rate, surgesName, ...params }: PlainLoad,
+  { name, zones, rate, surgesName, pods: _pods, ...params }: PlainLoad,
   hasOwnLoad: boolean,
 ): ClientsLoad {
   const context: ScenarioContext = Object.assign(Object.create(null), {
