@@ -8,6 +8,7 @@ import type { OperationRecord } from '../../lib/base/model/operation.ts'
 import { until } from '../../lib/base/std/poll.ts'
 import { tryOwnLoad } from '../../lib/runner/scenario/clients/set-up-data.ts'
 import { bundleAgent, type BundledDatabase } from '../../lib/traffic/agent/bundle.ts'
+import { BackgroundLog } from '../../lib/traffic/agent/remote/background-log.ts'
 import { AgentFleet } from '../../lib/traffic/agent/remote/fleet.ts'
 import { ReceiptLog } from '../../lib/traffic/agent/remote/receipt-log.ts'
 import { RemoteAgent } from '../../lib/traffic/agent/remote/remote-agent.ts'
@@ -45,15 +46,15 @@ export class LocalClients implements AsyncDisposable {
     this.#bundled = bundled
     this.#dir = await mkdtemp(join(tmpdir(), 'zonefall-agents-'))
     await writeFile(join(this.#dir, 'agent.mjs'), gunzipSync(await bundleAgent(bundled)))
-    const receipts = new ReceiptLog()
+    const logs = [new ReceiptLog(), new BackgroundLog()] as const
     const members = []
     for (const zone of zones) {
-      const agent = new RemoteAgent({ zone, pod: zone }, await this.restart(zone), nowNs, receipts)
+      const agent = new RemoteAgent({ zone, pod: zone }, await this.restart(zone), nowNs, ...logs)
       await agent.compareClocks()
       members.push({ agent, isLost: false, loads: [] })
     }
     const events = { emit: () => undefined }
-    this.#fleet = Reflect.construct(AgentFleet, [{ events, runNowNs: nowNs }, members, receipts])
+    this.#fleet = Reflect.construct(AgentFleet, [{ events, runNowNs: nowNs }, members, ...logs])
     const [fleet, load] = [this.#fleet, plainLoad(this.#load, bundled.load !== undefined)]
     const database = { access: this.#access, latestShare: 0 }
     this.reads = new ClientsReads(

@@ -6,6 +6,7 @@ import {
   type OperationRecord,
   operationRecordSchema,
 } from '../../base/model/operation.ts'
+import { type PackedRows, packRows } from './packed-rows.ts'
 
 /** A value, or `[start, count]`: so many values of the read before, from this position on. */
 const piece = z.union([z.tuple([z.int().min(0), z.int().min(1)]), foundValueSchema])
@@ -25,6 +26,16 @@ export type PackedRecord = z.infer<typeof packedRecord>
 const MIN_PACKED = 16
 /** A load reads ever new sets, so a packer forgets those that it has not seen for longest. */
 const MOST_REMEMBERED = 512
+
+/** The records of a chunk. Those of the background load become rows. */
+export function packRecords(
+  all: readonly OperationRecord[],
+  pack: (record: OperationRecord) => PackedRecord,
+): { records: PackedRecord[]; background?: PackedRows } {
+  const records = all.filter(({ background }) => !background).map((record) => pack(record))
+  if (records.length === all.length) return { records }
+  return { records, background: packRows(all.filter(({ background }) => background)) }
+}
 
 /** Packs the records of one stream, in their order. A new packer may continue a stream. */
 export function recordPacker(): (record: OperationRecord) => PackedRecord {

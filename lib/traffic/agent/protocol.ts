@@ -2,6 +2,7 @@ import { z } from 'zod'
 import { operationAccess } from '../driver/client/access.ts'
 import { takeoverSchema } from '../workloads/agenda.ts'
 import { packedRecord } from './packed-records.ts'
+import { packedRowsSchema } from './packed-rows.ts'
 import { givenReceiptSchema } from '../../base/model/operation.ts'
 import { busySpanSchema } from '../../base/model/rate.ts'
 
@@ -128,6 +129,8 @@ export const chunk = z.object({
   /** The time on that incarnation's clock at which the workload's time is 0. */
   startClockNs: z.number(),
   records: z.array(packedRecord),
+  /** Those of the background load. */
+  background: packedRowsSchema.exactOptional(),
   /** The times since the last chunk in which the process had no CPU time to spare. */
   busy: z.array(busySpanSchema).readonly().exactOptional(),
 })

@@ -1,6 +1,6 @@
 import { type FileHandle, mkdir, open, readdir, readFile, rm } from 'node:fs/promises'
 import { join } from 'node:path'
-import { recordPacker } from './packed-records.ts'
+import { packRecords, recordPacker } from './packed-records.ts'
 import type { Chunk } from './protocol.ts'
 import { chunk as chunkSchema } from './protocol.ts'
 
@@ -53,10 +53,10 @@ export class Spool {
   }
 
   /** Appends the next chunk; it is durable when this resolves. One at a time. */
-  async append(content: Omit<Chunk, 'chunk'>): Promise<void> {
+  async append(content: Omit<Chunk, 'chunk' | 'background'>): Promise<void> {
     const chunk = this.last + 1
-    const records = content.records.map((record) => this.#pack(record))
-    const line = Buffer.from(`${JSON.stringify({ chunk, ...content, records })}\n`)
+    const packed = packRecords(content.records, this.#pack)
+    const line = Buffer.from(`${JSON.stringify({ chunk, ...content, ...packed })}\n`)
     try {
       const newest = this.#segments.at(-1)
       const hasRoom = newest && (newest.ends.at(-1) ?? 0) < this.#segmentBytes

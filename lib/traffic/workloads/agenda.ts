@@ -39,6 +39,8 @@ export interface Agenda extends Client {
   /** See `Schedule`. */
   readonly isOneByOne?: boolean
   readonly isBackground: boolean
+  /** The processes of its plan. A list has none. */
+  readonly peers: readonly string[]
   /**
    * Whether the client has to send the operation with this index.
    *
@@ -113,6 +115,7 @@ function generated(
   return {
     ...sender,
     isBackground: background === true,
+    peers: clients.map((client) => client.process),
     firstIndex,
     endIndex: firstIndex + slotCount(plan),
     dueNs,
@@ -171,6 +174,7 @@ function listed({ process, zone, operations, isOneByOne = false }: Schedule): Ag
     endIndex,
     isOneByOne,
     isBackground,
+    peers: [],
     has: () => true,
     after: (index) => index + 1,
     dueNs,

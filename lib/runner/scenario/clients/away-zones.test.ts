@@ -1,6 +1,14 @@
 import { expect, test } from 'vitest'
 import { awayZones } from './away-zones.ts'
 
+test('a silent pod is away only if its own node was hit', () => {
+  const caused = [{ name: 'terminate-instance', state: 'active', plan: { touches: ['node/2'] } }]
+  const pods = ['1', '2'].map((node) => ({ zone: 'a', node }))
+  const places = { agents: pods.slice(0, 1), pods, healedBefore: [] }
+  const isAway = awayZones({ context: Object.create({ faultState: { caused } }), places })
+  expect([isAway('a', 3000, 0), isAway('a', 3000, 1)]).toEqual([false, true])
+})
+
 test.for<[string, string, string, number, boolean]>([
   ['zone-outage', 'injecting', 'zone/a', 1000, false],
   ['zone-outage', 'injecting', 'zone/a', 3000, true],

@@ -1,13 +1,15 @@
-import { type OperationRecord, receiptsIn, type Schedule } from '../../../base/model/operation.ts'
+import { setImmediate as nextTurn } from 'node:timers/promises'
+import type { OperationRecord, Schedule } from '../../../base/model/operation.ts'
 import type { BackgroundWrites } from '../../../base/model/rate.ts'
 import type { AgentFleet } from '../../../traffic/agent/remote/fleet.ts'
 import { ReceiptHashes } from '../../../traffic/agent/remote/receipt-hashes.ts'
 import type { LaterReads } from '../../../traffic/workloads/last-reads.ts'
 import type { SetRead } from '../../../traffic/workloads/load-plan.ts'
 import { countOf } from '../../../verdict/judge/counting.ts'
+import { plainlyKeptIn } from '../../../verdict/checkers/plainly-kept.ts'
 import { type SiftOptions, siftSets } from '../../../verdict/checkers/sift-sets.ts'
 import { unansweredReads } from '../../../verdict/checkers/unanswered-reads.ts'
-import { type LastReader, sendLastReads } from './last-reads.ts'
+import { type LastReader, repeatLastReads } from './last-reads.ts'
 
 /** What the last reads of a background load have shown. */
 export interface BackgroundResult extends BackgroundWrites {
@@ -17,36 +19,36 @@ export interface BackgroundResult extends BackgroundWrites {
 
 export interface BackgroundReader
   extends Omit<LastReader, 'records'>, Omit<SiftOptions, 'lastReadsNs'> {
-  readonly fleet: Pick<AgentFleet, 'pods' | 'backgroundBlocks' | 'takeBackground' | 'lendReceipts'>
+  readonly fleet: Pick<AgentFleet, 'background' | 'podsPerZone' | 'startRunNs' | 'lendReceipts'>
   readonly reads: LaterReads
   /** Set for a team's load: those of the logged operations, and of earlier loads. */
   readonly otherReceipts?: readonly string[] | undefined
 }
 
-/** A batch has the sets of so many blocks. With receipts it has one, which fits into a client's book. */
-const BLOCKS_IN_A_BATCH = 2
+/** A batch has the sets of so many blocks for each pod of a zone. With receipts it has one, which fits into a client's book. */
+const BLOCKS_FOR_A_POD = 8
 /** The records and found ids that may join the histories. They take about 300 MB. */
 const MOST_IN_DOUBT = 3_000_000
 /** A few sets prove that reads were late. */
 const MOST_LATE_SETS = 100
 
 /** Nothing is known of a background load's writes before its last reads. */
-export function unreadBackground({ pods }: Pick<AgentFleet, 'pods'>): BackgroundResult {
-  const counted = pods.flatMap(({ history }) => history.background.tally.counted)
-  return { kept: 0, unjudged: countOf(counted.filter(isAcknowledged)), records: [] }
+export function unreadBackground({ background }: Pick<AgentFleet, 'background'>): BackgroundResult {
+  return {
+    kept: 0,
+    unjudged: countOf(background.tally.counted.filter(isAcknowledged)),
+    records: [],
+  }
 }
 
 /** Looks for every write of a stopped background load. It goes in batches, so that memory doesn't depend on their number. */
 export async function readBackground(reader: BackgroundReader): Promise<BackgroundResult> {
-  const { fleet, otherReceipts } = reader
-  const { unjudged: acknowledged } = unreadBackground(fleet)
-  const blocks = fleet.backgroundBlocks()
+  const { unjudged: acknowledged } = unreadBackground(reader.fleet)
   const isRepeated = repeatedReceipts(reader)
-  const size = otherReceipts ? 1 : BLOCKS_IN_A_BATCH
   const inDoubt: OperationRecord[] = []
   let [kept, room, lateSets] = [0, MOST_IN_DOUBT, 0]
-  for (let at = 0; at < blocks.length; at += size) {
-    const { records, doubts, isSilent } = await readBatch(reader, blocks.slice(at, at + size))
+  for await (const { plainlyKept, records, doubts } of readBlocks(reader)) {
+    kept += plainlyKept
     for (const [key, ofSet] of Map.groupBy(records, (record) => record.key)) {
       // A row may answer for two writes, if their receipts are equal.
       const isShared = ofSet.some(({ receipt }) => receipt !== undefined && isRepeated(receipt))
@@ -59,37 +61,89 @@ export async function readBackground(reader: BackgroundReader): Promise<Backgrou
         inDoubt.push(...ofSet)
       }
     }
-    // Each further batch would wait just as long in vain.
-    if (isSilent) break
   }
   const unjudged = acknowledged - kept - inDoubt.filter(isAcknowledged).length
   return { kept, unjudged, records: inDoubt }
 }
 
-async function readBatch(
+/** What the rows of a block show. */
+interface Look {
+  /** The number of acknowledged writes in the sets that need no closer look. */
+  readonly plainlyKept: number
+  /** Those of the other sets. */
+  readonly records: readonly OperationRecord[]
+  /** The last reads that those sets need. */
+  readonly due: readonly SetRead[]
+}
+
+async function* readBlocks(
   reader: BackgroundReader,
-  blocks: readonly number[],
-): Promise<{ records: OperationRecord[]; doubts: ReturnType<typeof siftSets>; isSilent: boolean }> {
-  const { fleet, reads } = reader
-  let records = fleet.takeBackground(blocks)
-  const receipts = receiptsIn(records)
-  const keys = new Set(records.filter(({ kind }) => kind === 'insert').map(({ key }) => key))
-  const due = [...keys].map((key): SetRead => ({ kind: 'read-set', key }))
-  const lastReadsNs = reader.nowNs()
-  const send = async (schedules: readonly Schedule[]): Promise<void> => {
-    // A client that has restarted has forgotten them, so they go with each try.
-    await fleet.lendReceipts(receipts)
-    await reader.send(schedules)
-    records = records.concat(fleet.takeBackground(blocks))
+): AsyncGenerator<Look & { readonly doubts: ReturnType<typeof siftSets> }> {
+  const { fleet, reads, otherReceipts } = reader
+  const { blocks } = fleet.background
+  const size = otherReceipts ? 1 : BLOCKS_FOR_A_POD * fleet.podsPerZone
+  // Once nothing is answered, each further read would wait just as long in vain.
+  let isSilent = false
+  for (let at = 0; at < blocks.length && !isSilent; at += size) {
+    const batch = blocks.slice(at, at + size)
+    const receipts = otherReceipts
+      ? batch.flatMap((block) => fleet.background.receiptsIn(block))
+      : []
+    const send = async (schedules: readonly Schedule[]): Promise<void> => {
+      // A client that has restarted has forgotten them, so they go with each try.
+      await fleet.lendReceipts(receipts)
+      await reader.send(schedules)
+    }
+    const lastReadsNs = reader.nowNs()
+    const all = batch.flatMap((block) => fleet.background.keysIn(block)).map(readOf)
+    if (all.length > 0) await send(reads.readsByAll(all, lastReadsNs / 1e6))
+    for (const block of batch) {
+      let look = lookAt(reader, block, lastReadsNs)
+      const repeater: LastReader = {
+        nowNs: () => reader.nowNs(),
+        records: () => look.records,
+        async send(schedules) {
+          await send(schedules)
+          look = lookAt(reader, block, lastReadsNs, new Set(look.due.map(({ key }) => key)))
+        },
+      }
+      if (!isSilent) await repeatLastReads(repeater, reads, look.due, lastReadsNs)
+      const doubts = siftSets(look.records, { ...reader, lastReadsNs })
+      const unread = unansweredReads(look.due, look.records, lastReadsNs)
+      for (const { key } of unread) doubts.set(key, 'doubtful')
+      isSilent ||= unread.length > 0 && unread.length === fleet.background.keysIn(block).length
+      yield { ...look, doubts }
+      await nextTurn()
+    }
   }
-  await sendLastReads(
-    { nowNs: () => reader.nowNs(), records: () => records, send },
-    { lastReads: (nowMs) => reads.readsByAll(due, nowMs), readsOf: reads.readsOf },
-  )
-  const doubts = siftSets(records, { ...reader, lastReadsNs })
-  const unread = unansweredReads(due, records, lastReadsNs)
-  for (const { key } of unread) doubts.set(key, 'doubtful')
-  return { records, doubts, isSilent: unread.length > 0 && unread.length === due.length }
+}
+
+/** @param opened the sets whose records are wanted in any case */
+function lookAt(
+  reader: BackgroundReader,
+  block: number,
+  lastReadsNs: number,
+  opened: ReadonlySet<string> = new Set(),
+): Look {
+  const { background, startRunNs } = reader.fleet
+  const options = { ...reader, lastReadsNs }
+  const due = new Set(background.keysIn(block))
+  const records: OperationRecord[] = []
+  let plainlyKept = 0
+  for (const set of background.setsIn(block, startRunNs)) {
+    const kept = set.isSpecial || opened.has(set.key) ? undefined : plainlyKeptIn(set, options)
+    if (kept === undefined) {
+      for (const record of set.records()) records.push(record)
+    } else {
+      plainlyKept += kept
+      due.delete(set.key)
+    }
+  }
+  return { plainlyKept, records, due: Array.from(due, readOf) }
+}
+
+function readOf(key: string): SetRead {
+  return { kind: 'read-set', key }
 }
 
 function repeatedReceipts({
@@ -98,10 +152,7 @@ function repeatedReceipts({
 }: BackgroundReader): (receipt: string) => boolean {
   const others = new ReceiptHashes()
   for (const receipt of otherReceipts) others.add(receipt)
-  return ReceiptHashes.repeatedIn([
-    others,
-    ...fleet.pods.map(({ history }) => history.background.receipts),
-  ])
+  return ReceiptHashes.repeatedIn([others, fleet.background.receipts])
 }
 
 function isAcknowledged({ kind, outcome }: Pick<OperationRecord, 'kind' | 'outcome'>): boolean {

@@ -56,7 +56,7 @@ export class ClientsReads {
     const facts = {
       ...this.#readers.facts,
       ...(servers && { servers: [...servers] }),
-      background: logs.flatMap(({ background }) => background.tally.counted),
+      background: this.#readers.fleet.background.tally.counted,
       busy: [...hostBusy, ...logs.flatMap(({ busy }) => busy)],
     }
     return withoutSearches(facts, this.#searches())

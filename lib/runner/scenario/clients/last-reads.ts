@@ -1,5 +1,6 @@
 import type { OperationRecord, Schedule } from '../../../base/model/operation.ts'
 import { budgetMs } from '../../../base/std/budgets.ts'
+import type { SetRead } from '../../../traffic/workloads/load-plan.ts'
 import { unansweredReads } from '../../../verdict/checkers/unanswered-reads.ts'
 import type { ClientsLoad } from './clients-load.ts'
 
@@ -18,9 +19,20 @@ export async function sendLastReads(
 ): Promise<void> {
   const fromNs = clients.nowNs()
   const first = load.lastReads(fromNs / 1e6)
-  let due = first[0]?.operations ?? []
+  const due = first[0]?.operations ?? []
   if (due.length === 0) return
   await clients.send(first)
+  await repeatLastReads(clients, load, due, fromNs)
+}
+
+/** @param fromNs when these reads were first sent */
+export async function repeatLastReads(
+  clients: LastReader,
+  load: Pick<ClientsLoad, 'readsOf'>,
+  reads: readonly SetRead[],
+  fromNs: number,
+): Promise<void> {
+  let due = reads
   let progressNs = clients.nowNs()
   for (let repeats = 1; ; repeats += 1) {
     const left = unansweredReads(due, clients.records(), fromNs)

@@ -1,127 +1,304 @@
-import { deflateRawSync, inflateRawSync } from 'node:zlib'
-import type { OperationRecord } from '../../../base/model/operation.ts'
+import type { NumberedSet } from '../../../base/model/numbered-set.ts'
+import {
+  type GivenReceipt,
+  type OperationRecord,
+  receiptsIn,
+} from '../../../base/model/operation.ts'
 import { type Agenda, firstDueAt, type Takeover } from '../../workloads/agenda.ts'
 import { withoutRecord } from '../../workloads/complete-history.ts'
-import { setNumberOf } from '../../workloads/set.ts'
-import { OperationTally } from './operation-tally.ts'
+import {
+  forEachId,
+  type PackedRows,
+  ROW,
+  type Shape,
+  splitId,
+  unpackRow,
+  viewOf,
+} from '../packed-rows.ts'
+import { Bits } from './bits.ts'
+import { BlockFile } from './block-file.ts'
+import type { ClockMap } from './clock-map.ts'
+import { type Counter, OperationTally } from './operation-tally.ts'
 import { ReceiptHashes } from './receipt-hashes.ts'
 
-/** A record as the agent wrote it down, on the clock of its incarnation. */
-export interface RawRecord {
-  /** 0 for an operation that left no record. */
+/** The process that has written some rows down. */
+export interface RowSource {
+  readonly pod: string
+  readonly clocks: ClockMap
   readonly incarnation: number
   readonly startClockNs: number
-  readonly record: OperationRecord
 }
 
-/** The records of some sets with adjacent numbers. */
-interface Block {
-  readonly packed: Uint8Array[]
-  loose: RawRecord[]
-  /** The records and found values in `loose`. */
-  looseSize: number
+/** A shape of one source, with all that its rows need. */
+interface KnownShape {
+  readonly number: number
+  readonly shape: Shape
+  readonly source: RowSource
+  readonly count: Counter
+  readonly recorded: Bits
+  readonly written: Bits
+  /** An id's number is that of its sender plus its index. */
+  readonly idBase: number
+  readonly foundBases: readonly number[]
+}
+
+/** The rows of one set. */
+export interface LoggedSet extends NumberedSet {
+  readonly key: string
+  /** Whether its records have more than these numbers show. See `Shape`. */
+  readonly isSpecial: boolean
+  /** On the run's clock. An insert without a record is among them if a read has named its id. */
+  records(): OperationRecord[]
+}
+
+interface GrowingSet {
+  readonly inserts: (NumberedSet['inserts'][number] & { readonly row: number })[]
+  readonly reads: (NumberedSet['reads'][number] & { readonly row: number })[]
+  isSpecial: boolean
 }
 
 /** A client's book has room for all receipts of a block. */
 export const SETS_IN_A_BLOCK = 400
-const MOST_LOOSE = 1000
 
 /**
- * The records of one agent's background load. There may be millions, so it counts them, and keeps them
- * compressed until their sets are judged.
+ * The background load of a fleet. It has many millions of operations, so the log counts them, and keeps their
+ * rows in a file, in blocks of sets with adjacent numbers.
  */
-export class BackgroundLog {
+export class BackgroundLog implements Disposable {
   readonly tally = new OperationTally()
   readonly receipts = new ReceiptHashes()
-  readonly #blocks = new Map<number, Block>()
-  /** For each process, a bit for each index that has a record. */
-  readonly #recorded = new Map<string, Uint8Array>()
+  readonly #file = new BlockFile()
+  readonly #shapes: KnownShape[] = []
+  readonly #shapesByText = new Map<string, KnownShape>()
+  readonly #idBases = new Map<string, number>()
+  /** For each process, the indexes that have a record. */
+  readonly #recorded = new Map<string, Bits>()
+  /** For the name of each load, the sets that may have got an id. */
+  readonly #written = new Map<string, Bits>()
+  /** For each process, a function for each of its agendas that gives an operation which was due. */
+  readonly #due = new Map<string, ((index: number) => OperationRecord | undefined)[]>()
+  /** The blocks that have inserts without a record. They may have no rows. */
+  readonly #unrecordedBlocks = new Set<number>()
   #hasEnded = false
 
-  add(raw: RawRecord): void {
-    const { process, index, receipt } = raw.record
-    if (!this.#hasEnded) {
-      this.tally.add(raw.record)
-      this.#mark(process, index)
+  /** @returns when the last of these operations ended, on its agent's clock */
+  add({ shapes, rows }: PackedRows, source: RowSource): number {
+    const known = shapes.map((shape) => this.#know(shape, source))
+    const bytes = Buffer.from(rows, 'base64')
+    const view = viewOf(bytes)
+    let [from, block, doneNs] = [0, 0, 0]
+    for (let row = 0; row < bytes.length; row += view.getUint32(row + ROW.bytes, true)) {
+      const { number, shape, count, recorded, written } = shapeAt(view, row, known)
+      const set = view.getUint32(row + ROW.set, true)
+      const dueNs = view.getFloat64(row + ROW.dueNs, true)
+      doneNs = dueNs + 1e3 * view.getUint32(row + ROW.doneMicros, true)
+      view.setUint32(row + ROW.shape, number, true)
+      if (!this.#hasEnded) {
+        count(dueNs, doneNs)
+        recorded.add(view.getUint32(row + ROW.index, true))
+      }
+      if (shape.kind === 'insert') written.add(set)
+      const { receipt } =
+        shape.kind === 'insert' && shape.isSpecial ? unpackRow(bytes, row, shape) : {}
+      if (receipt !== undefined) this.receipts.add(receipt)
+      if (blockOf(set) === block) continue
+      if (row > from) this.#file.append(block, bytes, from, row)
+      from = row
+      block = blockOf(set)
     }
-    if (receipt !== undefined) this.receipts.add(receipt)
-    this.#keep(raw)
+    this.#file.append(block, bytes, from, bytes.length)
+    return doneNs
   }
 
   /**
-   * Adds the writes that were due but left no record, as `completeHistory` does.
+   * Notes the operations that were due but left no record. Their sets are read too, and their ids may show.
    *
-   * @param fleet the logs of all agents. If given, the operations without a record are counted too, except for
-   *   those that another zone has sent in this one's place.
+   * @param isCounted whether the tally gets them, unless another zone has sent them in this one's place
    */
   complete(
     agenda: Agenda,
     untilNs: number,
     takeovers: readonly Takeover[],
-    fleet?: readonly BackgroundLog[],
+    isCounted: boolean,
   ): void {
+    const { process, firstIndex } = agenda
     const end = firstDueAt(agenda, untilNs)
-    const load = agenda.process.slice(0, -agenda.zone.length)
-    const senders = (fleet ?? []).flatMap((log) =>
-      [...log.#recorded.keys()]
-        .filter((process) => process.startsWith(load))
-        .map((process) => ({ log, process })),
-    )
-    for (let index = agenda.firstIndex; index < end; index = agenda.after(index)) {
-      if (this.#isMarked(agenda.process, index) || !agenda.has(index, takeovers)) continue
+    const own = this.#recordedBy(process)
+    const peers = agenda.peers.map((peer) => this.#recordedBy(peer))
+    const isMissing = (index: number): boolean => !own.has(index) && agenda.has(index, takeovers)
+    this.#due
+      .getOrInsert(process, [])
+      .push((index) =>
+        index >= firstIndex && index < end && isMissing(index)
+          ? withoutRecord(agenda, index)
+          : undefined,
+      )
+    for (let index = firstIndex; index < end; index = agenda.after(index)) {
+      if (!isMissing(index)) continue
+      if (agenda.has(index, []) && peers.some((peer) => peer.has(index))) continue
       const record = withoutRecord(agenda, index)
-      if (record.kind === 'insert') this.#keep({ incarnation: 0, startClockNs: 0, record })
-      const isTakenOver =
-        !record.forZone && senders.some(({ log, process }) => log.#isMarked(process, index))
-      if (fleet && !isTakenOver) this.tally.add(record)
+      if (isCounted) this.tally.add(record)
+      const [name = '', set = 0] = splitId(record.key) ?? []
+      if (record.kind !== 'insert') continue
+      this.#writtenIn(name).add(set)
+      this.#unrecordedBlocks.add(blockOf(set))
     }
   }
 
-  /** Later records are last reads. */
+  /** Later rows are last reads. */
   end(): void {
     this.#hasEnded = true
   }
 
-  /** The numbers of the blocks that have records. */
+  /** The numbers of all blocks, in their order. */
   get blocks(): number[] {
-    return [...this.#blocks.keys()]
+    return [...this.#unrecordedBlocks.union(new Set(this.#file.numbers))].toSorted((a, b) => a - b)
   }
 
-  /** Removes the records of a block, and returns them. */
-  take(number: number): RawRecord[] {
-    const { packed = [], loose = [] } = this.#blocks.get(number) ?? {}
-    this.#blocks.delete(number)
-    const unpacked = packed.flatMap((bytes): RawRecord[] =>
-      JSON.parse(inflateRawSync(bytes).toString()),
+  /** The sets of a block that may have got an id. */
+  keysIn(block: number): string[] {
+    const sets = Array.from({ length: SETS_IN_A_BLOCK }, (_, at) => block * SETS_IN_A_BLOCK + at)
+    return [...this.#written].flatMap(([name, written]) =>
+      sets.filter((set) => written.has(set)).map((set) => `${name}-${set}`),
     )
-    return unpacked.concat(loose)
   }
 
-  #keep(raw: RawRecord): void {
-    const number = Math.floor(setNumberOf(raw.record.key) / SETS_IN_A_BLOCK)
-    const block = this.#blocks.get(number) ?? { packed: [], loose: [], looseSize: 0 }
-    this.#blocks.set(number, block)
-    block.loose.push(raw)
-    block.looseSize += 1 + (raw.record.found?.length ?? 0)
-    if (this.#hasEnded || block.looseSize < MOST_LOOSE) return
-    // The result is a part of a larger buffer, and so would be a copy that is a Buffer.
-    block.packed.push(new Uint8Array(deflateRawSync(JSON.stringify(block.loose), { level: 1 })))
-    block.loose = []
-    block.looseSize = 0
-  }
-
-  #mark(process: string, index: number): void {
-    const at = index >>> 3
-    let bits = this.#recorded.get(process)
-    if (!bits || at >= bits.length) {
-      const larger = new Uint8Array(2 * at + 1024)
-      larger.set(bits ?? [])
-      this.#recorded.set(process, (bits = larger))
+  receiptsIn(block: number): GivenReceipt[] {
+    const bytes = this.#file.read(block)
+    const view = viewOf(bytes)
+    const inserts: OperationRecord[] = []
+    for (let row = 0; row < bytes.length; row += view.getUint32(row + ROW.bytes, true)) {
+      const { shape } = shapeAt(view, row, this.#shapes)
+      if (shape.kind === 'insert') inserts.push(unpackRow(bytes, row, shape))
     }
-    bits[at] = (bits[at] ?? 0) | (1 << (index & 7))
+    return receiptsIn(inserts)
   }
 
-  #isMarked(process: string, index: number): boolean {
-    return ((this.#recorded.get(process)?.[index >>> 3] ?? 0) & (1 << (index & 7))) !== 0
+  /** The sets of a block that have rows. */
+  setsIn(block: number, startRunNs: number): LoggedSet[] {
+    const bytes = this.#file.read(block)
+    const view = viewOf(bytes)
+    const placers: ((ns: number) => number)[] = []
+    const placerOf = ({ number, source }: KnownShape): ((ns: number) => number) =>
+      (placers[number] ??= onRunClock(source, startRunNs))
+    const loads = new Map<string, Map<number, GrowingSet>>()
+    for (let row = 0; row < bytes.length; row += view.getUint32(row + ROW.bytes, true)) {
+      const known = shapeAt(view, row, this.#shapes)
+      const { name, kind, outcome, latest = false, isSpecial = false } = known.shape
+      const set = loads
+        .getOrInsertComputed(name, newSets)
+        .getOrInsertComputed(view.getUint32(row + ROW.set, true), newSet)
+      const place = placerOf(known)
+      const dueNs = view.getFloat64(row + ROW.dueNs, true)
+      const sentNs = place(dueNs + 1e3 * view.getUint32(row + ROW.sentMicros, true))
+      const doneNs = place(dueNs + 1e3 * view.getUint32(row + ROW.doneMicros, true))
+      const isOk = outcome === 'ok'
+      set.isSpecial ||= isSpecial
+      if (kind === 'insert') {
+        const id = known.idBase + view.getUint32(row + ROW.index, true)
+        set.inserts.push({ row, isOk, sentNs, doneNs, id })
+      } else {
+        const found = foundIn(bytes, row, known)
+        set.reads.push({ row, isOk, sentNs, doneNs, dueNs: place(dueNs), latest, found })
+      }
+    }
+    const recordAt = ({ row }: { readonly row: number }): OperationRecord => {
+      const known = shapeAt(view, row, this.#shapes)
+      const [record, place] = [unpackRow(bytes, row, known.shape), placerOf(known)]
+      const { dueNs, sentNs, doneNs } = record
+      return Object.assign(record, {
+        dueNs: place(dueNs),
+        sentNs: place(sentNs),
+        doneNs: place(doneNs),
+      })
+    }
+    return [...loads].flatMap(([name, sets]) =>
+      Array.from(sets, ([number, set]): LoggedSet => {
+        const key = `${name}-${number}`
+        const records = (): OperationRecord[] =>
+          this.#withUnrecorded(key, [...set.inserts, ...set.reads].map(recordAt))
+        return { ...set, key, records }
+      }),
+    )
   }
+
+  [Symbol.dispose](): void {
+    this.#file[Symbol.dispose]()
+  }
+
+  #withUnrecorded(key: string, records: readonly OperationRecord[]): OperationRecord[] {
+    const named = new Set<string>()
+    for (const { found = [] } of records) for (const { value } of found) named.add(value)
+    for (const { value = '' } of records) named.delete(value)
+    const unrecorded = [...named].flatMap((value) => {
+      const [process = '', index = 0] = splitId(value) ?? []
+      const due = (this.#due.get(process) ?? []).flatMap((dueAt) => dueAt(index) ?? [])
+      return due.filter((one) => one.key === key && one.value === value)
+    })
+    return [...records, ...unrecorded]
+  }
+
+  #know(shape: Shape, source: RowSource): KnownShape {
+    const text = JSON.stringify([source.pod, source.incarnation, source.startClockNs, shape])
+    const baseOf = (sender: string): number =>
+      this.#idBases.getOrInsert(sender, this.#idBases.size * 2 ** 32)
+    return this.#shapesByText.getOrInsertComputed(text, () => {
+      const known = {
+        number: this.#shapes.length,
+        shape,
+        source,
+        count: this.tally.counterOf(shape),
+        recorded: this.#recordedBy(shape.process),
+        written: this.#writtenIn(shape.name),
+        idBase: baseOf(shape.process),
+        foundBases: (shape.senders ?? []).map(baseOf),
+      }
+      this.#shapes.push(known)
+      return known
+    })
+  }
+
+  #recordedBy(process: string): Bits {
+    return this.#recorded.getOrInsertComputed(process, () => new Bits())
+  }
+
+  #writtenIn(name: string): Bits {
+    return this.#written.getOrInsertComputed(name, () => new Bits())
+  }
+}
+
+function blockOf(set: number): number {
+  return Math.floor(set / SETS_IN_A_BLOCK)
+}
+
+function shapeAt(view: DataView, row: number, shapes: readonly KnownShape[]): KnownShape {
+  const known = shapes[view.getUint32(row + ROW.shape, true)]
+  if (known && view.getUint32(row + ROW.bytes, true) >= ROW.ids) return known
+  throw new RangeError('A row of the background load is damaged.')
+}
+
+function foundIn(bytes: Buffer, row: number, { foundBases }: KnownShape): number[] {
+  const found: number[] = []
+  forEachId(bytes, row, foundBases.length, (sender, index) => {
+    found.push((foundBases[sender] ?? 0) + index)
+  })
+  return found
+}
+
+/** The clock of a process that was never asked for its time is taken for right, as in `ChunkReader.records`. */
+function onRunClock(
+  { clocks, incarnation, startClockNs }: RowSource,
+  startRunNs: number,
+): (ns: number) => number {
+  if (!clocks.knows(incarnation)) return (ns) => ns
+  const toRunNs = clocks.converterOf(incarnation)
+  return (ns) => Math.round(toRunNs(ns + startClockNs) - startRunNs)
+}
+
+function newSets(): Map<number, GrowingSet> {
+  return new Map()
+}
+
+function newSet(): GrowingSet {
+  return { inserts: [], reads: [], isSpecial: false }
 }

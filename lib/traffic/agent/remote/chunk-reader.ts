@@ -2,14 +2,23 @@ import { InconclusiveError } from '../../../base/model/errors.ts'
 import { type OperationRecord, receiptsIn } from '../../../base/model/operation.ts'
 import type { BusySpan } from '../../../base/model/rate.ts'
 import { recordUnpacker } from '../packed-records.ts'
+import type { PackedRows } from '../packed-rows.ts'
 import { type AgentStatus, agentStatus, chunk as chunkSchema } from '../protocol.ts'
-import { BackgroundLog, type RawRecord } from './background-log.ts'
 import type { ClockMap } from './clock-map.ts'
 import type { ReceiptLog } from './receipt-log.ts'
 
+/** A record as the agent wrote it down, on the clock of its incarnation. */
+interface RawRecord {
+  readonly incarnation: number
+  readonly startClockNs: number
+  readonly record: OperationRecord
+}
+
+/** Takes rows of the background load, and returns when the last of them ended. */
+type RowSink = (rows: PackedRows, clock: Omit<RawRecord, 'record'>) => number
+
 /** Puts an agent's history together from its chunks, each exactly once and in its order. */
 export class ChunkReader {
-  readonly background = new BackgroundLog()
   /** When the agent had no CPU time to spare. */
   readonly busy: BusySpan[] = []
   readonly #agent: string
@@ -18,10 +27,12 @@ export class ChunkReader {
   readonly #receipts: ReceiptLog | undefined
   /** By incarnation and stretch of ten seconds: the time of a record in the last chunk. */
   readonly #moments = new Map<string, { incarnation: number; clockNs: number }>()
+  readonly #onRows: RowSink | undefined
   #last = 0
 
   /** @param receipts gets those of the records */
-  constructor(agent: string, receipts?: ReceiptLog) {
+  constructor(agent: string, receipts?: ReceiptLog, onRows?: RowSink) {
+    this.#onRows = onRows
     this.#receipts = receipts
     this.#agent = agent
   }
@@ -48,6 +59,7 @@ export class ChunkReader {
         incarnation,
         startClockNs,
         records,
+        background,
         busy = [],
       } = chunkSchema.parse(JSON.parse(line))
       if (chunk <= this.#last) continue
@@ -58,14 +70,12 @@ export class ChunkReader {
       }
       this.#last = chunk
       this.busy.push(...busy)
-      const clockNs = startClockNs + (records.at(-1)?.doneNs ?? 0)
+      const doneNs = background && this.#onRows?.(background, { incarnation, startClockNs })
+      const clockNs = startClockNs + (doneNs ?? records.at(-1)?.doneNs ?? 0)
       this.#moments.set(`${incarnation} ${Math.floor(clockNs / 1e10)}`, { incarnation, clockNs })
-      this.#receipts?.add(receiptsIn(records.filter(({ background }) => !background)))
-      for (const record of records) {
-        const raw = { incarnation, startClockNs, record: this.#unpack(record) }
-        if (record.background) this.background.add(raw)
-        else this.#records.push(raw)
-      }
+      this.#receipts?.add(receiptsIn(records))
+      for (const record of records)
+        this.#records.push({ incarnation, startClockNs, record: this.#unpack(record) })
     }
     if (status.lastChunk < after) {
       throw new InconclusiveError(
@@ -86,16 +96,13 @@ export class ChunkReader {
   }
 
   /**
-   * All records on the run's clock, from the workload's start, and the largest error of their
+   * The logged records on the run's clock, from the workload's start, and the largest error of their
    * times. If an incarnation was never asked for its time, only its machine's clock is known. That
    * clock is then taken for right, and `unmeasured` says how many records this concerns.
-   *
-   * @param raw default: all but those of the background load
    */
   records(
     clocks: ClockMap,
     startRunNs: number,
-    raw: readonly RawRecord[] = this.#records,
   ): {
     readonly records: OperationRecord[]
     readonly uncertaintyNs: number
@@ -103,7 +110,7 @@ export class ChunkReader {
   } {
     let uncertaintyNs = 0
     let unmeasured = 0
-    const records = raw.map(({ incarnation, startClockNs, record }) => {
+    const records = this.#records.map(({ incarnation, startClockNs, record }) => {
       if (!clocks.knows(incarnation)) {
         unmeasured += 1
         return record

@@ -59,6 +59,25 @@ export class ClockMap {
     }
   }
 
+  /** Makes a function that gives the times of `toRun`, and is fast enough for millions. It knows no later comparison. */
+  converterOf(incarnation: number): (clockNs: number) => number {
+    let [fromNs, untilNs, anchorNs, runNs, slope] = [Infinity, Infinity, 0, 0, 1]
+    return (clockNs) => {
+      if (clockNs < fromNs || clockNs > untilNs) {
+        const { before, after } = this.#around(incarnation, clockNs)
+        fromNs = before?.clockNs ?? -Infinity
+        untilNs = after?.clockNs ?? Infinity
+        anchorNs = clockNs
+        ;({ runNs } = this.toRun(incarnation, clockNs))
+        slope =
+          before && after && before !== after
+            ? (after.runNs - before.runNs) / (untilNs - fromNs)
+            : 1
+      }
+      return runNs + (clockNs - anchorNs) * slope
+    }
+  }
+
   /**
    * Converts a moment of the run to the time on an incarnation's clock.
    *

@@ -1,4 +1,4 @@
-import { setTimeout as delay } from 'node:timers/promises'
+import { setTimeout as delay, setImmediate as nextTurn } from 'node:timers/promises'
 import { deadlineSignal } from '../../../base/std/deadline.ts'
 import { explainApiError, orAbsent } from '../../../cluster/kube/client/cluster.ts'
 import { InconclusiveError } from '../../../base/model/errors.ts'
@@ -9,6 +9,7 @@ import { type Agenda, agendaOf, type Orders, ordersOf } from '../../workloads/ag
 import { completeHistory } from '../../workloads/complete-history.ts'
 import type { LoadPlan } from '../../workloads/load-plan.ts'
 import { ordersOfPart } from '../../workloads/parts.ts'
+import { BackgroundLog } from './background-log.ts'
 import { AgentFollower } from './follow-agent.ts'
 import { type FleetOptions, installAgents } from './install-agents.ts'
 import { type IsAway, LoadShares } from './load-shares.ts'
@@ -36,7 +37,7 @@ interface Member {
   follower?: AgentFollower
   isLost: boolean
   /** In the order in which they were loaded. After `untilNs`, nothing of the schedule was sent. */
-  readonly loads: { readonly agenda: Agenda; untilNs?: number; readonly isSurge?: true }[]
+  loads: { readonly agenda: Agenda; untilNs?: number; readonly isSurge?: true }[]
 }
 
 /** Time between the order to start and the start, so that all agents have received the order. */
@@ -46,11 +47,11 @@ const HEAD_START_NS = 1.5e9
 export class AgentFleet implements Disposable {
   /** The journal's ids of its objects. */
   readonly changes: readonly string[]
+  readonly background: BackgroundLog
   readonly #options: FleetOptions
   readonly #members: readonly Member[]
   readonly #receipts: ReceiptLog
   #startRunNs: number | undefined
-  #hasStopped = false
 
   /**
    * Starts the agents and compares their clocks. Everything that this makes is in the journal.
@@ -58,18 +59,20 @@ export class AgentFleet implements Disposable {
    * @throws InconclusiveError when one doesn't start or can't be reached
    */
   static async install(options: FleetOptions): Promise<AgentFleet> {
-    const receipts = new ReceiptLog()
-    const { agents, changes } = await installAgents(options, receipts)
+    const [receipts, background] = [new ReceiptLog(), new BackgroundLog()]
+    const { agents, changes } = await installAgents(options, receipts, background)
     const members = agents.map((agent): Member => ({ agent, isLost: false, loads: [] }))
-    return new AgentFleet(options, members, receipts, changes)
+    return new AgentFleet(options, members, receipts, background, changes)
   }
 
   private constructor(
     options: FleetOptions,
     members: readonly Member[],
     receipts: ReceiptLog,
+    background: BackgroundLog,
     changes: readonly string[],
   ) {
+    this.background = background
     this.changes = changes
     this.#receipts = receipts
     this.#options = options
@@ -225,31 +228,17 @@ export class AgentFleet implements Disposable {
       }),
     )
     this.#options.gate?.leave()
-    if (!this.#hasStopped) this.#completeBackground()
-    this.#hasStopped = true
+    await this.#completeBackground()
   }
 
   /** Closes the connections; the journal undoes the installation. */
   [Symbol.dispose](): void {
     this.#options.gate?.leave()
+    this.background[Symbol.dispose]()
     for (const { agent, follower } of this.#members) {
       void follower?.end().catch(() => undefined)
       agent.transport.close()
     }
-  }
-
-  /** The numbers of the blocks in the logs of the background load. */
-  backgroundBlocks(): number[] {
-    const blocks = this.pods.flatMap(({ history }) => history.background.blocks)
-    return [...new Set(blocks)].toSorted((a, b) => a - b)
-  }
-
-  /** Removes the records of these blocks from the logs of the background load, and returns them. */
-  takeBackground(blocks: readonly number[]): OperationRecord[] {
-    return this.pods.flatMap(({ history, clocks }) => {
-      const raw = blocks.flatMap((block) => history.background.take(block))
-      return history.records(clocks, this.startRunNs, raw).records
-    })
   }
 
   /** The outcomes of all operations, zone by zone, without the background load. */
@@ -268,18 +257,19 @@ export class AgentFleet implements Disposable {
       .map((one) => ordersOfPart(one, { at: part, of: this.podsPerZone }, present))
   }
 
-  /** Adds what left no record to the logs of the background load, after its stop. */
-  #completeBackground(): void {
-    const logs = this.pods.map(({ history }) => history.background)
-    for (const { agent, loads } of this.#members) {
+  /** Tells the log of the background load what was due until the stop, and forgets its schedules, which may be long. */
+  async #completeBackground(): Promise<void> {
+    for (const member of this.#members) {
+      const { agent, loads } = member
+      member.loads = loads.filter(({ agenda }) => !agenda.isBackground)
       for (const { agenda, untilNs = 0, isSurge } of loads) {
-        if (!agenda.isBackground) continue
-        const takeovers = agent.takeovers.of(agenda.process)
+        if (!agenda.isBackground || agenda.peers.length === 0) continue
         // Nobody knows just when a surge was replaced, so its missing operations may never have been due.
-        agent.history.background.complete(agenda, untilNs, takeovers, isSurge ? undefined : logs)
+        this.background.complete(agenda, untilNs, agent.takeovers.of(agenda.process), !isSurge)
+        await nextTurn()
       }
     }
-    for (const log of logs) log.end()
+    this.background.end()
   }
 
   #history({ agent, loads, isLost }: Member): ZoneHistory {

@@ -10,6 +10,7 @@ import type { PodRules } from '../../../cluster/manifests/own-pod.ts'
 import { loginMount } from '../../driver/login/login-files.ts'
 import { bundleAgent, type BundledDatabase } from '../bundle.ts'
 import { agentConfigMap, agentPod } from './agent-pod.ts'
+import type { BackgroundLog } from './background-log.ts'
 import type { ReceiptLog } from './receipt-log.ts'
 import { RemoteAgent } from './remote-agent.ts'
 import { reachAgent, untilReached } from './transport.ts'
@@ -40,10 +41,13 @@ export interface FleetOptions extends PodRules {
   readonly runNowNs: () => number
 }
 
+/** What the agents of a fleet report into. */
+type FleetLogs = [receipts: ReceiptLog, background: BackgroundLog]
+
 /** See `AgentFleet.install`. */
 export async function installAgents(
   options: FleetOptions,
-  receipts: ReceiptLog,
+  ...logs: FleetLogs
 ): Promise<{ agents: RemoteAgent[]; changes: string[] }> {
   const { namespace, labels, zones, cluster } = options
   const name = `zonefall-agent-${randomLetters(5)}`
@@ -61,7 +65,7 @@ export async function installAgents(
       .flatMap((zone) =>
         parts.map((part) => {
           const pod = `${name}-${zone.name}${part === 0 ? '' : `-${part + 1}`}`
-          return bringUp(options, { name: pod, configMap: name, zone, part }, receipts)
+          return bringUp(options, { name: pod, configMap: name, zone, part }, logs)
         }),
       ),
   )
@@ -79,7 +83,7 @@ async function bringUp(
     readonly zone: Zone
     readonly part: number
   },
-  receipts: ReceiptLog,
+  logs: FleetLogs,
 ): Promise<{ agent: RemoteAgent; change: string }> {
   const { cluster, namespace, labels, pulls, ownPods, access, events, runNowNs } = options
   const { name: pod, zone, part } = place
@@ -100,7 +104,7 @@ async function bringUp(
     }),
   )
   const transport = await reachAgent(cluster, { namespace, pod })
-  const agent = new RemoteAgent({ zone: zone.name, pod, part }, transport, runNowNs, receipts)
+  const agent = new RemoteAgent({ zone: zone.name, pod, part }, transport, runNowNs, ...logs)
   await untilReached(() => agent.compareClocks())
   await untilReached(() => agent.readOn())
   const [sample] = agent.clocks.samples

@@ -21,3 +21,19 @@ test('the other zones carry a silent one until it answers, and the timeline hear
     'Each zone sends its own share of the load again.',
   ])
 })
+
+test("only the pods with a silent one's part stand in for it", () => {
+  const members = ['a', 'b', 'c'].flatMap((zone) =>
+    [0, 1].map((part) => ({
+      agent: { zone, part },
+      follower: { silentMs: zone === 'a' ? part : 0 },
+    })),
+  )
+  const shares = new LoadShares(members, (_zone, silentMs) => silentMs > 0, {
+    emit: () => undefined,
+  })
+  expect([shares.of('b', 0), shares.of('b', 1)]).toEqual([
+    { away: [], zonesCarried: 1 },
+    { away: ['a'], zonesCarried: 1.5 },
+  ])
+})

@@ -1,29 +1,52 @@
 import { NO_RECORD, type OperationRecord } from '../../../base/model/operation.ts'
 import type { Counted } from '../../../base/model/rate.ts'
 
-/** Counts the operations of one zone. Its size depends on the time, and hardly on the rate. */
-export class OperationTally {
-  readonly #counted = new Map<string, Counted>()
+type Alike = Omit<Counted, 'dueNs' | 'doneNs' | 'count'>
+export type Counter = (dueNs: number, doneNs: number) => void
 
-  add({ zone, kind, dueNs, doneNs, outcome, forZone, latest, error }: OperationRecord): void {
-    const isUnrecorded = error === NO_RECORD
-    const latencyMs = roundedUp((doneNs - dueNs) / 1e6)
-    const key = `${Math.floor(dueNs / 1e9)} ${latencyMs} ${kind} ${outcome} ${forZone} ${latest} ${isUnrecorded}`
-    const known = this.#counted.get(key)
-    if (known) known.count += 1
-    if (known && known.dueNs <= dueNs) return
-    const first = { zone, kind, dueNs, doneNs: dueNs + latencyMs * 1e6, outcome }
-    this.#counted.set(key, {
-      ...first,
-      ...(forZone && { forZone }),
-      ...(latest && { latest }),
-      ...(isUnrecorded && { error }),
-      count: known?.count ?? 1,
-    })
+/** Counts operations. Its size depends on the time, and hardly on the rate. */
+export class OperationTally {
+  readonly #counters = new Map<string, Counter>()
+  readonly #counted: Counted[] = []
+
+  add(record: OperationRecord): void {
+    this.counterOf(record)(record.dueNs, record.doneNs)
+  }
+
+  /** The function that counts an operation like this one. */
+  counterOf({ zone, kind, outcome, forZone, latest, error }: Alike): Counter {
+    const key = `${zone} ${kind} ${outcome} ${forZone} ${latest} ${error === NO_RECORD}`
+    return this.#counters.getOrInsertComputed(key, () =>
+      this.#newCounter({
+        zone,
+        kind,
+        outcome,
+        ...(forZone && { forZone }),
+        ...(latest && { latest }),
+        ...(error === NO_RECORD && { error }),
+      }),
+    )
   }
 
   get counted(): Counted[] {
-    return [...this.#counted.values()]
+    return [...this.#counted]
+  }
+
+  #newCounter(alike: Alike): Counter {
+    const bySecond: Map<number, Counted>[] = []
+    return (dueNs, doneNs) => {
+      const latencyMs = roundedUp((doneNs - dueNs) / 1e6)
+      const byLatency = (bySecond[Math.floor(dueNs / 1e9)] ??= new Map())
+      let known = byLatency.get(latencyMs)
+      if (!known) {
+        known = { ...alike, dueNs, doneNs, count: 0 }
+        byLatency.set(latencyMs, known)
+        this.#counted.push(known)
+      }
+      known.count += 1
+      known.dueNs = Math.min(known.dueNs, dueNs)
+      known.doneNs = known.dueNs + latencyMs * 1e6
+    }
   }
 }
 

@@ -18,6 +18,7 @@ import {
 } from '../protocol.ts'
 import { type FillAnswer, fillAnswer, type FillRequest } from '../fill.ts'
 import { markAnswer, type MarkRequest } from '../marker-client.ts'
+import { BackgroundLog } from './background-log.ts'
 import { ChunkReader } from './chunk-reader.ts'
 import { ClockMap } from './clock-map.ts'
 import { KnownTakeovers } from './known-takeovers.ts'
@@ -49,19 +50,23 @@ export class RemoteAgent {
   /**
    * @param runNowNs the run's clock, nanoseconds
    * @param receipts those of its fleet
+   * @param background the log of its fleet
    */
   constructor(
     about: { readonly zone: string; readonly pod: string; readonly part?: number },
     transport: Transport,
     runNowNs: () => number,
     receipts: ReceiptLog = new ReceiptLog(),
+    background: BackgroundLog = new BackgroundLog(),
   ) {
     this.#receipts = receipts
     this.zone = about.zone
     this.pod = about.pod
     this.part = about.part ?? 0
     this.transport = transport
-    this.history = new ChunkReader(about.pod, receipts)
+    this.history = new ChunkReader(about.pod, receipts, (rows, clock) =>
+      background.add(rows, { ...clock, pod: about.pod, clocks: this.clocks }),
+    )
     this.#runNowNs = runNowNs
   }
 

@@ -1,5 +1,6 @@
 import { gunzipSync } from 'node:zlib'
 import type { OperationRecord, PlannedOperation } from '../../../../base/model/operation.ts'
+import { packRecords } from '../../../../traffic/agent/packed-records.ts'
 import type { AgentStatus } from '../../../../traffic/agent/protocol.ts'
 import type { Transport } from '../../../../traffic/agent/remote/transport.ts'
 import {
@@ -9,10 +10,16 @@ import {
   type Takeover,
 } from '../../../../traffic/workloads/agenda.ts'
 
+/** The CPU time of this process, which other work on the machine hardly changes. */
+export function cpuMs(): number {
+  const { user, system } = process.cpuUsage()
+  return (user + system) / 1000
+}
+
 /** An agent's side of the protocol, on a virtual clock. It sends nothing by itself. */
 export class ModelAgent implements Transport {
   readonly name = 'proxy'
-  /** The time that its answers have taken. */
+  /** The CPU time that its answers have taken. */
   spentMs = 0
   readonly #nowNs: () => number
   readonly #loops = new Map<string, { agenda: Agenda; passed: number; takeovers: Takeover[] }>()
@@ -46,14 +53,15 @@ export class ModelAgent implements Transport {
 
   keep(records: readonly OperationRecord[]): void {
     this.#lastChunk += 1
-    const chunk = { chunk: this.#lastChunk, incarnation: 1, startClockNs: 0, records }
+    const packed = packRecords(records, (record) => record)
+    const chunk = { chunk: this.#lastChunk, incarnation: 1, startClockNs: 0, ...packed }
     this.#unread += `${JSON.stringify(chunk)}\n`
   }
 
   call(_method: string, path: string, body = ''): Promise<string> {
-    const beganMs = performance.now()
+    const beganMs = cpuMs()
     const answer = this.#answer(path.split('?')[0], body)
-    this.spentMs += performance.now() - beganMs
+    this.spentMs += cpuMs() - beganMs
     return Promise.resolve(answer)
   }
 

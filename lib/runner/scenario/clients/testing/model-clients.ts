@@ -4,13 +4,14 @@ import type {
   OperationRecord,
   PlannedOperation,
 } from '../../../../base/model/operation.ts'
-import { podsFor } from '../../../../base/model/rate-limits.ts'
+import { MOST_RATE_PER_CLIENT, podsFor } from '../../../../base/model/rate-limits.ts'
+import { BackgroundLog } from '../../../../traffic/agent/remote/background-log.ts'
 import { AgentFleet } from '../../../../traffic/agent/remote/fleet.ts'
 import { ReceiptLog } from '../../../../traffic/agent/remote/receipt-log.ts'
 import { RemoteAgent } from '../../../../traffic/agent/remote/remote-agent.ts'
 import type { ClientsLoad } from '../clients-load.ts'
 import { ClientsReads } from '../clients-reads.ts'
-import { ModelAgent } from './model-agent.ts'
+import { cpuMs, ModelAgent } from './model-agent.ts'
 import { plainLoad, type PlainLoad } from './plain-load.ts'
 
 /** A database. It returns undefined for an operation whose client dies before it has a record. */
@@ -33,27 +34,32 @@ export class ModelClients {
   readonly #load: ClientsLoad
   readonly #answer: Answer
   readonly #pods: { agent: RemoteAgent; model: ModelAgent; isLost: false; loads: [] }[]
+  readonly #chunksPerSecond: number
   #sendingMs = 0
   #nowNs = 0
 
   constructor(plain: PlainLoad, answer: Answer, hasOwnLoad = false) {
     const { zones, rate = 0, pods = podsFor(rate / (zones.length - 1)) } = plain
     this.#answer = answer
+    // A real agent writes ten, which would only slow down the tests.
+    this.#chunksPerSecond = rate > MOST_RATE_PER_CLIENT ? 10 : 1
     this.#load = plainLoad(plain, hasOwnLoad)
     const nowNs = (): number => this.#nowNs
-    const receipts = new ReceiptLog()
+    const logs = [new ReceiptLog(), new BackgroundLog()] as const
     this.#pods = zones.flatMap((zone) =>
       Array.from({ length: pods }, (_, part) => {
         const model = new ModelAgent(nowNs)
-        const agent = new RemoteAgent({ zone, pod: zone, part }, model, nowNs, receipts)
-        agent.clocks.add([{ incarnation: 1, clockNs: 0, runNs: 0, uncertaintyNs: 0 }])
+        const agent = new RemoteAgent({ zone, pod: zone, part }, model, nowNs, ...logs)
+        for (const ns of [0, 2 ** 50])
+          agent.clocks.add([{ incarnation: 1, clockNs: ns, runNs: ns, uncertaintyNs: 0 }])
+        agent.compareClocks = () => Promise.resolve()
         return { agent, model, isLost: false, loads: [] }
       }),
     )
     const fleet: AgentFleet = Reflect.construct(AgentFleet, [
       { runNowNs: nowNs },
       this.#pods,
-      receipts,
+      ...logs,
     ])
     Object.defineProperty(fleet, 'startRunNs', { value: 0 })
     fleet.start = () => Promise.resolve()
@@ -64,7 +70,7 @@ export class ModelClients {
     this.reads = new ClientsReads({ fleet, load: this.#load, database, bundled, facts: {} }, nowNs)
   }
 
-  /** The time that the stand-ins for the agents and the database have taken. */
+  /** The CPU time that the stand-ins for the agents and the database have taken. */
   get modelMs(): number {
     return this.#pods.reduce((sum, { model }) => sum + model.spentMs, this.#sendingMs)
   }
@@ -100,29 +106,30 @@ export class ModelClients {
 
   async #sendUntil(endNs: number): Promise<void> {
     while (this.#nowNs < endNs) {
-      const beganMs = performance.now()
-      this.#nowNs += 1e9
-      const pods = this.#pods.map(({ agent, model }) => ({
-        agent,
-        model,
-        records: Array<OperationRecord>(),
-      }))
-      const due = pods
-        .flatMap((pod) => pod.model.due(this.#nowNs).map(([one, sender]) => ({ pod, one, sender })))
-        .toSorted((a, b) => a.one.dueNs - b.one.dueNs)
-      for (const {
-        pod,
-        one,
-        sender: { process, zone },
-      } of due) {
-        const answer = this.#answer(one, zone, pod.agent.part)
-        const sent = { process, zone, sentNs: one.dueNs, doneNs: one.dueNs + LATENCY_NS }
-        if (answer) pod.records.push(Object.assign(sent, one, answer))
-      }
-      for (const { model, records } of pods) model.keep(records)
-      this.#sendingMs += performance.now() - beganMs
-      for (const { agent } of pods) await agent.readOn()
+      const beganMs = cpuMs()
+      for (let chunk = 0; chunk < this.#chunksPerSecond; chunk += 1) this.#sendChunk()
+      this.#sendingMs += cpuMs() - beganMs
+      for (const { agent } of this.#pods) await agent.readOn()
       await nextTurn()
     }
+  }
+
+  #sendChunk(): void {
+    this.#nowNs += 1e9 / this.#chunksPerSecond
+    const pods = this.#pods.map(({ agent, model }) => ({
+      agent,
+      model,
+      records: Array<OperationRecord>(),
+    }))
+    const due = pods
+      .flatMap((pod) => pod.model.due(this.#nowNs).map(([one, sender]) => ({ pod, one, sender })))
+      .toSorted((a, b) => a.one.dueNs - b.one.dueNs)
+    for (const { pod, one, sender } of due) {
+      const { process, zone } = sender
+      const answer = this.#answer(one, zone, pod.agent.part)
+      const sent = { process, zone, sentNs: one.dueNs, doneNs: one.dueNs + LATENCY_NS }
+      if (answer) pod.records.push(Object.assign(sent, one, answer))
+    }
+    for (const { model, records } of pods) model.keep(records)
   }
 }

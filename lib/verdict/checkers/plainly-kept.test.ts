@@ -1,0 +1,91 @@
+import { expect, test } from 'vitest'
+import type { NumberedSet } from '../../base/model/numbered-set.ts'
+import type { OperationRecord } from '../../base/model/operation.ts'
+import { type Random, seededRandom } from '../../base/std/random.ts'
+import { plainlyKeptIn } from './plainly-kept.ts'
+import { siftSets } from './sift-sets.ts'
+import { unansweredReads } from './unanswered-reads.ts'
+
+const LAST_READS_NS = 100
+
+/** A small set of a database that now and then does any wrong thing. */
+function randomSet(random: Random): OperationRecord[] {
+  const rarely = (): boolean => random.next() < 0.04
+  const sent = (index: number, sentNs: number): Omit<OperationRecord, 'kind'> => {
+    const zone = `zone-${index % 3}`
+    const outcome = rarely() ? 'fail' : rarely() ? 'info' : 'ok'
+    const doneNs = sentNs + random.int(30)
+    return { index, key: 'set', process: zone, zone, outcome, dueNs: sentNs, sentNs, doneNs }
+  }
+  const inserts = [0, 1, 2].map((index): OperationRecord =>
+    Object.assign(sent(index, random.int(60)), {
+      kind: 'insert' as const,
+      value: String(rarely() ? 0 : index),
+    }),
+  )
+  const timesNs = [random.int(60), random.int(60), ...[100, 101].filter(() => random.next() < 0.9)]
+  const reads = timesNs.map((sentNs, index): OperationRecord => {
+    const read = sent(index, sentNs)
+    const shows = (one: OperationRecord): boolean =>
+      one.outcome === 'ok' &&
+      one.sentNs <= read.doneNs &&
+      (one.doneNs < sentNs || random.next() < 0.5)
+    const found = inserts
+      .filter((one) => shows(one) !== rarely())
+      .map(({ value = '' }) => ({ value }))
+    if (rarely()) found.splice(0, random.int(2), { value: String(random.int(4)) })
+    return Object.assign(
+      read,
+      { kind: 'read-set' as const, found },
+      random.next() < 0.8 && { latest: true as const },
+    )
+  })
+  return [...inserts, ...reads]
+}
+
+function numbered(records: readonly OperationRecord[]): NumberedSet {
+  const all = records.map(
+    ({ kind, outcome, value, latest = false, found = [], dueNs, sentNs, doneNs }) => ({
+      kind,
+      isOk: outcome === 'ok',
+      // They share one slot of the table.
+      id: Number(value) * 2 ** 32,
+      found: found.map((one) => Number(one.value) * 2 ** 32),
+      latest,
+      dueNs,
+      sentNs,
+      doneNs,
+    }),
+  )
+  return {
+    inserts: all.filter(({ kind }) => kind === 'insert'),
+    reads: all.filter(({ kind }) => kind !== 'insert'),
+  }
+}
+
+test('the quick test passes only sets that the full one passes, and most of those', () => {
+  const random = seededRandom('plainly kept')
+  const counts = { plain: 0, sound: 0 }
+  const wronglyPassed: OperationRecord[][] = []
+  for (let turn = 0; turn < 3000; turn += 1) {
+    const records = randomSet(random)
+    const options = {
+      clockUncertaintyNs: turn % 2,
+      readsMayLag: turn % 3 === 0,
+      lastReadsNs: LAST_READS_NS,
+    }
+    const kept = plainlyKeptIn(numbered(records), options)
+    const isSound =
+      siftSets(records, options).size === 0 &&
+      unansweredReads([{ kind: 'read-set', key: 'set' }], records, LAST_READS_NS).length === 0
+    const acknowledged = records.filter(
+      ({ kind, outcome }) => kind === 'insert' && outcome === 'ok',
+    )
+    if (kept !== undefined && (!isSound || kept !== acknowledged.length))
+      wronglyPassed.push(records)
+    counts.plain += Number(kept !== undefined)
+    counts.sound += Number(isSound)
+  }
+  expect(wronglyPassed.slice(0, 1)).toEqual([])
+  expect(counts.plain).toBeGreaterThan(0.6 * counts.sound)
+})
