@@ -1,6 +1,6 @@
 import { sizeText } from '../../base/model/fill.ts'
 import { SEARCH_MS } from '../../base/model/headroom.ts'
-import { RATE_LIMITS } from '../../base/model/rate-limits.ts'
+import { mostRateAt } from '../../base/model/rate-limits.ts'
 import { DEFAULT_RATE_PER_ZONE } from '../../base/model/rate.ts'
 import { estimateRunTime, setupOfId } from '../../base/model/run-time.ts'
 import type { ScenarioInfo } from '../../base/model/scenario.ts'
@@ -50,7 +50,10 @@ export function planRates(
     const own = running.filter(({ id }) => setupOfId(id) === setup)
     if (own.length === 0) return []
     const searchSeconds = (own.filter(({ id }) => searches.includes(id)).length * SEARCH_MS) / 1000
-    const highest = Math.max(perSecond, Math.min(RATE_LIMITS.most, allowed.get(setup) ?? Infinity))
+    const highest = Math.max(
+      perSecond,
+      Math.min(mostRateAt(perSecond), allowed.get(setup) ?? Infinity),
+    )
     const operations =
       estimateRunTime(own).onAwsSeconds * perSecond + searchSeconds * (highest - perSecond)
     const gibOf = (bytes: number): number => (operations * bytes) / GIB

@@ -16,7 +16,7 @@ import { banksOf, type ClientsLoad, largestSet, loadOf, newLoadName } from './cl
 import type { AnyLoadParams } from './clients-options.ts'
 import { KeptWrites } from './earlier-writes.ts'
 import { chooseOwnLoad } from './own-load.ts'
-import { peakRateOf, statedRateOf } from './stated-rate.ts'
+import { peakRateOf, refuseRateOfReceipts, statedRateOf } from './stated-rate.ts'
 import { DEFAULT_RATE_PER_ZONE, type LoadFacts } from '../../../base/model/rate.ts'
 import { podsFor } from '../../../base/model/rate-limits.ts'
 import { checkCostOf } from '../../../traffic/workloads/check-cost.ts'
@@ -93,6 +93,7 @@ export async function installClients(
     params,
     ofApplication ? {} : deployment.access,
   )
+  if (file) refuseRateOfReceipts(rate)
   if (statements || file) await context.deploymentToAlter()
   const bundled = {
     ...(ofApplication?.driver ?? deployment.database.facts),

@@ -1,7 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import { canSearchDuring, type Search } from '../../../base/model/headroom.ts'
 import type { OperationRecord } from '../../../base/model/operation.ts'
-import { MOST_RATE_PER_CLIENT } from '../../../base/model/rate-limits.ts'
+import { MOST_RATE_PER_CLIENT, RATE_LIMITS } from '../../../base/model/rate-limits.ts'
 import { STORY } from '../../../base/model/timeline.ts'
 import { offTheClock } from '../../../base/std/deadline.ts'
 import { AgentUnreachable } from '../../../traffic/agent/remote/transport.ts'
@@ -77,7 +77,7 @@ export async function searchHeadroom(
 
 function planSearch(
   clients: RunningClients,
-  { load, searchLimits }: Senders,
+  { fleet, load, searchLimits }: Senders,
   open: readonly FaultRecord[],
   healByNs: number,
 ): SearchPlan | undefined {
@@ -88,7 +88,7 @@ function planSearch(
   if (statedRate === undefined || zones.length === 0 || taking.length === 0) return undefined
   const all = clients.places.agents.map(({ zone }) => zone)
   const ofClients = {
-    value: zones.length * MOST_RATE_PER_CLIENT,
+    value: Math.min(RATE_LIMITS.most, zones.length * fleet.podsPerZone * MOST_RATE_PER_CLIENT),
     why: 'That is the most that our clients can send.',
   }
   // After a search, a trial reads all its sets once more.

@@ -1,6 +1,6 @@
 import { expect, test, vi } from 'vitest'
 import type { BusySpan, Counted } from '../../../base/model/rate.ts'
-import { peakRateOf, untilCarried } from './stated-rate.ts'
+import { peakRateOf, refuseRateOfReceipts, untilCarried } from './stated-rate.ts'
 import { plainLoad } from './testing/plain-load.ts'
 
 const used = { cores: 0.15, periods: 50, throttled: 25, bytes: 0 }
@@ -68,4 +68,9 @@ test('a rate is refused if the clients that a fault spares could not send it', (
   expect(peakRateOf(3000, 3)).toBe(4500)
   expect(peakRateOf(3000, 2, true)).toBe(6000)
   expect(() => peakRateOf(3000, 2)).toThrow('would have to send 6000')
+})
+
+test("a team's load has a lower limit", () => {
+  expect(() => refuseRateOfReceipts({ total: 9000, perZone: 3000 })).not.toThrow()
+  expect(() => refuseRateOfReceipts({ total: 9003, perZone: 3001 })).toThrow('at most 9000')
 })

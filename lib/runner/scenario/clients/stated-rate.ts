@@ -1,5 +1,5 @@
 import { InconclusiveError, PreflightError } from '../../../base/model/errors.ts'
-import { MOST_RATE_PER_CLIENT } from '../../../base/model/rate-limits.ts'
+import { MOST_RATE_PER_CLIENT, MOST_RATE_WITH_RECEIPTS } from '../../../base/model/rate-limits.ts'
 import { ownFile } from '../../../base/std/installation.ts'
 import { pollOrLast } from '../../../base/std/poll.ts'
 import { formatDuration } from '../../../base/std/text.ts'
@@ -56,6 +56,15 @@ export function peakRateOf(perZone: number, clients: number, isStated = false): 
   throw new PreflightError(
     `After the loss of a zone, each client would have to send ${Math.ceil(peak)} operations a second, but it can send only ${MOST_RATE_PER_CLIENT}.`,
     { hint: 'Lower the rate.' },
+  )
+}
+
+/** @throws PreflightError if a team's load would give more receipts than zonefall can look for */
+export function refuseRateOfReceipts(rate: StatedRate | undefined): void {
+  if (!rate || rate.total <= MOST_RATE_WITH_RECEIPTS) return
+  throw new PreflightError(
+    `With a load of your own, the rate can be at most ${MOST_RATE_WITH_RECEIPTS} operations a second, and it is ${rate.total}.`,
+    { hint: 'Lower the rate, or use statements in place of the load.' },
   )
 }
 
