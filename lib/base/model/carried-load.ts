@@ -1,6 +1,7 @@
 import { z } from 'zod'
 import { headroomSchema } from './headroom.ts'
-import { busySpanSchema, loadFactsSchema } from './rate.ts'
+import { busySpanSchema } from './busy-span.ts'
+import { loadFactsSchema } from './rate.ts'
 import { serverUseSchema } from './server-use.ts'
 
 const figuresSchema = z.object({

@@ -1,4 +1,5 @@
 import { z } from 'zod'
+import { busySpanSchema } from './busy-span.ts'
 import { searchSchema } from './headroom.ts'
 import { operationRecordSchema } from './operation.ts'
 import { serverSpanSchema } from './server-use.ts'
@@ -32,12 +33,6 @@ export const countedSchema = operationRecordSchema
   .extend({ count: z.int() })
 export type Counted = z.infer<typeof countedSchema>
 
-/** A time in which the lab's machine, or the process of one of our clients, had no CPU time to spare. */
-export const busySpanSchema = z.object({
-  of: z.enum(['host', 'client']),
-  fromNs: z.number(),
-  untilNs: z.number(),
-})
 export type BusySpan = z.infer<typeof busySpanSchema>
 
 /** The reads among a load's operations, and the ids or receipts that they look for. Neither grows with time. */

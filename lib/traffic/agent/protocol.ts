@@ -4,7 +4,7 @@ import { takeoverSchema } from '../workloads/agenda.ts'
 import { packedRecord } from './packed-records.ts'
 import { packedRowsSchema } from './packed-rows.ts'
 import { givenReceiptSchema } from '../../base/model/operation.ts'
-import { busySpanSchema } from '../../base/model/rate.ts'
+import { busySpanSchema } from '../../base/model/busy-span.ts'
 
 /**
  * The protocol between the harness and its agents: HTTP on one port of the agent's pod. The requests
