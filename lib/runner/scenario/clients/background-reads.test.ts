@@ -120,6 +120,15 @@ test.for<[string, (isVictim: ReturnType<typeof writeAt>) => Flaw, string]>([
     (is) => (one, _, sets) => void (is(one) && sets.get(one.key)!.push(one.value!)),
     'false',
   ],
+  [
+    'an id that another zone was to send',
+    (is) => (one, zone, sets) =>
+      void (
+        is(one) &&
+        sets.get(one.key)!.push(one.value!.replace(`-${zone}-`, zone === 'a' ? '-b-' : '-a-'))
+      ),
+    'false',
+  ],
   ['a write of a client that died', (is) => (one) => (is(one) ? 'dies' : undefined), 'true'],
   [
     'last reads without an answer',
