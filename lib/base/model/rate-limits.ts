@@ -12,9 +12,15 @@ export function podsFor(peakPerSecond = 0): number {
   return Math.max(1, Math.ceil(peakPerSecond / MOST_RATE_PER_CLIENT))
 }
 
-/** The most that two of three zones can send, with the pods of this stated rate. */
+/** The clients of a search for headroom have pods and CPU time for this rate, in place of the stated one. */
+export function rateWithRoom(statedPerSecond: number): number {
+  return Math.min(RATE_LIMITS.most, 2 * statedPerSecond)
+}
+
+/** The most that a search can send from two of three zones. */
 export function mostRateAt(statedPerSecond: number): number {
-  return Math.min(RATE_LIMITS.most, 2 * podsFor(statedPerSecond / 2) * MOST_RATE_PER_CLIENT)
+  const pods = podsFor(rateWithRoom(statedPerSecond) / 2)
+  return Math.min(RATE_LIMITS.most, 2 * pods * MOST_RATE_PER_CLIENT)
 }
 
 export function isRate(rate: number): boolean {

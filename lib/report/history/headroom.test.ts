@@ -40,7 +40,7 @@ test('a lower bound is never worse, but a later figure can fall below it', () =>
 })
 
 test('a lower bound is worse if a rate far below the usual one was not carried', () => {
-  const [{ results: [result] = [] }] = [night(300, 'at least')]
+  const [result] = night(300, 'at least').results
   const broken = { ratePerSecond: 425, verdict: 'false', servedPerSecond: 0, servers: [] } as const
   Object.assign(result!.zoneTest!.trial.load!.headroom!, { steps: [broken] })
   expect(worse([{ results: [result!] }])).toEqual([expect.stringContaining('below 425, usually')])

@@ -22,7 +22,8 @@ import { findStorageClass, isClass, storageClassOf } from '../../../cluster/kube
 import { volumesAmong } from '../../../cluster/manifests/reserved-volume.ts'
 import { predictZone } from '../../../cluster/probes/volume-zone.ts'
 import type { RunOptions } from '../../../base/model/run-options.ts'
-import { podsFor } from '../../../base/model/rate-limits.ts'
+import { podsFor, rateWithRoom } from '../../../base/model/rate-limits.ts'
+import { setupOfId } from '../../../base/model/run-time.ts'
 import { readNodePools } from '../../../cluster/kube/node-pools.ts'
 import { inScope } from '../../../cluster/manifests/transform/in-scope.ts'
 import { lastingTaints } from '../../../cluster/scheduling/taints.ts'
@@ -96,10 +97,15 @@ export async function judgeRoom(
 
 /** The most that one zone has to send, if a database has a rate. That is when another one is lost. */
 export function clientPeakOf(
-  { rates = {} }: { readonly rates?: RunOptions['rates'] | undefined },
+  { rates = {}, searches = [] }: Pick<RunOptions, 'rates' | 'searches'>,
   { zones }: Pick<TargetDescription, 'zones'>,
 ): number | undefined {
-  const most = Math.max(...Object.values(rates))
+  const searched = new Set(searches.map(setupOfId))
+  const most = Math.max(
+    ...Object.entries(rates).map(([setup, rate]) =>
+      searched.has(setup) ? rateWithRoom(rate) : rate,
+    ),
+  )
   return most > 0 ? most / Math.max(1, zones.length - 1) : undefined
 }
 

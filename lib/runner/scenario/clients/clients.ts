@@ -35,7 +35,7 @@ import {
   runNowNs,
 } from './install-clients.ts'
 import { recordLoad } from './record-load.ts'
-import { searchesOf, searchHeadroom, type Senders } from './search-headroom.ts'
+import { searchesOf, searchHeadroom } from './search-headroom.ts'
 import { awaitedZones } from './spared-zones.ts'
 import { tellLoss } from './measured-loss.ts'
 import type { CheckedClients, LoadNotes, Said } from './checked-clients.ts'
@@ -43,19 +43,15 @@ import type { CheckedClients, LoadNotes, Said } from './checked-clients.ts'
 /** Clients of the database in every zone, from their start to their stop. */
 export class Clients {
   readonly context: ScenarioContext
+  readonly #installed: Installed
   readonly #fleet: AgentFleet
   readonly #load: ClientsLoad
   readonly #database: Installed['database']
-  readonly #places: Installed['places']
-  readonly #kept: Installed['kept']
   readonly #reads: ClientsReads
-  readonly #bundled: Installed['bundled']
   /** @internal Set by `underLoad`. */
   notes: LoadNotes | undefined
   /** @internal */
   readonly said: Said = { claims: [] }
-  readonly #isAboutSpeed: boolean
-  readonly #senders: Senders
   #watched: Pick<LoadFacts, 'busy' | 'servers'> | undefined
   /** @internal Set by `stop()`. */
   earlierWrites: CheckedClients['earlierWrites']
@@ -84,18 +80,14 @@ export class Clients {
   }
 
   private constructor(context: ScenarioContext, installed: Installed) {
-    const { fleet, load, database, places, bundled, kept, isAboutSpeed } = installed
-    this.#senders = installed
+    const { fleet, load, database } = installed
+    this.#installed = installed
     this.#reads = new ClientsReads(
       installed,
       () => this.nowNs(),
       () => searchesOf(this),
     )
-    this.#bundled = bundled
-    this.#isAboutSpeed = isAboutSpeed
     this.context = context
-    this.#places = places
-    this.#kept = kept
     this.#fleet = fleet
     this.#load = load
     this.#database = database
@@ -123,7 +115,7 @@ export class Clients {
 
   async #start(atRunNs?: number): Promise<void> {
     await this.#step('start the clients', () => this.#fleet.start(atRunNs, awayZones(this)))
-    this.#watched ??= await watchMachines(this, this.#isAboutSpeed)
+    this.#watched ??= await watchMachines(this, this.#installed.isAboutSpeed)
     if (this.#folder === undefined)
       this.context.control.load?.(() => recordLoad(this, this.#histories !== undefined))
     this.#folder ??= nextHistoryFolder(this.context, this.subject)
@@ -166,7 +158,7 @@ export class Clients {
 
   /** @internal See `searchHeadroom`. */
   searchHeadroom(healByNs?: number): Promise<boolean> {
-    return searchHeadroom(this, this.#senders, healByNs)
+    return searchHeadroom(this, this.#installed, healByNs)
   }
 
   /** Begins the phase `after` for a fault that has no heal. */
@@ -216,13 +208,13 @@ export class Clients {
     await this.#step('read everything for the last time', async () => {
       await this.context.seams.beforeLastReads(this.context, seen)
       await this.#readEverything()
-      if (!isTrial) await this.#readBackground(this.#kept)
+      if (!isTrial) await this.#readBackground(this.#installed.kept)
       await this.#conclude()
       tellStaleness(this)
     })
     if (isTrial) return
     this.earlierWrites = await this.lookForEarlierWrites(
-      this.#kept,
+      this.#installed.kept,
       new TrialHistory(this.records.map(ledgerAsSet), this.readsMayLag, false),
       (this.#lastReadsAtMs - this.startedAtMs) * 1e6,
     )
@@ -287,7 +279,7 @@ export class Clients {
 
   /** Completes the histories with all reads so far, and writes them. */
   async #conclude(): Promise<void> {
-    const histories = await withLinesOfErrors(this.#reads.histories(), this.#bundled)
+    const histories = await withLinesOfErrors(this.#reads.histories(), this.#installed.bundled)
     // Any database may take as long to show a write as one with several writers.
     const all = new TrialHistory(
       histories.flatMap(({ records }) => records),
@@ -329,13 +321,13 @@ export class Clients {
 
   /** @internal */
   get places(): Installed['places'] {
-    return this.#places
+    return this.#installed.places
   }
 
   /** @internal */
   get dataName(): string | undefined {
     const { dataName, options } = this.#database.access
-    return this.subject === 'clients' && !options?.['statements'] && !this.#bundled.load
+    return this.subject === 'clients' && !options?.['statements'] && !this.#installed.bundled.load
       ? dataName
       : undefined
   }

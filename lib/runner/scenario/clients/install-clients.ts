@@ -18,7 +18,7 @@ import { KeptWrites } from './earlier-writes.ts'
 import { chooseOwnLoad } from './own-load.ts'
 import { peakRateOf, refuseRateOfReceipts, statedRateOf } from './stated-rate.ts'
 import { DEFAULT_RATE_PER_ZONE, type LoadFacts } from '../../../base/model/rate.ts'
-import { podsFor } from '../../../base/model/rate-limits.ts'
+import { MOST_RATE_WITH_RECEIPTS, podsFor, rateWithRoom } from '../../../base/model/rate-limits.ts'
 import { checkCostOf } from '../../../traffic/workloads/check-cost.ts'
 import { GROUP_SPAN_MS } from '../../../traffic/workloads/set.ts'
 import { mostOperationsOf, refuseLimit } from '../../../base/model/statements.ts'
@@ -59,6 +59,7 @@ export interface Installed {
 }
 
 const MOST_BY_CONSENT = `That is the most that the consent allows. Its owner can raise "allowedRates".`
+const MOST_BY_RECEIPTS = 'That is the most that zonefall can check with a load of your own.'
 const MOST_BY_IDS = 'The ids of your statements allow no more. Use a wider idType, such as bigint.'
 
 /** Starts an agent in each zone, and makes their schedules. */
@@ -79,7 +80,9 @@ export async function installClients(
   const rate = ofApplication ? undefined : statedRateOf(context, params)
   const wanted = resolveZones(params.zones ?? run.target.zones, run.target)
   const perZone = rate?.perZone ?? params.ratePerSecond ?? DEFAULT_RATE_PER_ZONE
-  const peakPerSecond = peakRateOf(perZone, wanted.length, rate !== undefined)
+  const maySearch = rate !== undefined && run.options.searches?.includes(context.control.info.id)
+  const room = maySearch ? rateWithRoom(rate.total) / rate.total : 1
+  const peakPerSecond = peakRateOf(perZone * room, wanted.length, rate !== undefined)
   const gate = await gateOfConsent(context, {
     perSecond: wanted.length * Math.max(perZone, params.isTrial ? DEFAULT_RATE_PER_ZONE : 0),
     callsApplication: ofApplication !== undefined,
@@ -128,7 +131,6 @@ export async function installClients(
     runNowNs: () => runNowNs(context),
   })
   const zones = fleet.agents.map(({ zone }) => zone)
-  const maySearch = rate !== undefined && run.options.searches?.includes(context.control.info.id)
   const mostOperations = statements ? mostOperationsOf(statements) : undefined
   const load = loadOf(context, params, {
     name: loadName,
@@ -177,6 +179,7 @@ export async function installClients(
   const searchLimits = (): Bound[] => [
     { value: gate?.mostPerSecond() ?? Infinity, why: MOST_BY_CONSENT },
     { value: Math.floor((1000 * (mostOperations ?? Infinity)) / SEARCH_MS), why: MOST_BY_IDS },
+    { value: file ? MOST_RATE_WITH_RECEIPTS : Infinity, why: MOST_BY_RECEIPTS },
   ]
   return { fleet, bundled, load, database, places, kept, facts, isAboutSpeed, searchLimits }
 }

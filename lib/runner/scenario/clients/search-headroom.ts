@@ -25,7 +25,7 @@ type RunningClients = Required<
     'context' | 'places' | 'nowNs' | 'recordsSoFar' | 'loadFacts' | 'startedAtMs' | 'readsMayLag'
   >
 >
-export type Senders = Pick<Installed, 'fleet' | 'load' | 'database' | 'searchLimits'>
+type Senders = Pick<Installed, 'fleet' | 'load' | 'database' | 'searchLimits'>
 
 /** Faults end by themselves after 20 minutes. */
 const LONGEST_FAULT_MS = 17 * 60_000

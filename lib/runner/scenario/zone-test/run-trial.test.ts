@@ -7,7 +7,7 @@ import type { TrialPlan } from '../../../verdict/trial/record.ts'
 import { runTrial } from './run-trial.ts'
 import { type Model, modelWorld } from './testing/model-world.ts'
 
-async function trial(model: Model, given: Partial<TrialPlan> = {}, search?: () => void) {
+async function trial(model: Model, given: Partial<TrialPlan> = {}) {
   const plan: TrialPlan = {
     zone: 'a',
     others: ['b', 'c'],
@@ -20,11 +20,7 @@ async function trial(model: Model, given: Partial<TrialPlan> = {}, search?: () =
     ...given,
   }
   const world = modelWorld(model, plan.hasOneWriter)
-  const searchHeadroom = async () => {
-    search?.()
-    return search !== undefined
-  }
-  const course = await runTrial({ ...world, searchHeadroom }, plan)
+  const course = await runTrial(world, plan)
   const history = world.history()
   const verdict = evaluateClients({ plan, course, history, clockUncertaintyNs: 5e6, doubts: [] })
   return { ...verdict.row, verdict, course, first: verdict.row.problems[0] }
@@ -399,17 +395,4 @@ describe('a sick zone', () => {
     for (const model of models)
       expect(await trial(model, noLimit)).toMatchObject({ survived: false })
   })
-})
-
-test('a database that a search has taken down is not rescued by an early heal', async () => {
-  let isDown = false
-  const model: Model = { serves: (_, { isDark }) => !(isDown && isDark) }
-  const { survived, problemKinds } = await trial(model, quick, () => (isDown = true))
-  expect([survived, problemKinds[0]]).toEqual([false, 'over-limit'])
-})
-
-test('a trial that has failed makes no search', async () => {
-  let searches = 0
-  await trial({ serves: noWrites }, quick, () => (searches += 1))
-  expect(searches).toBe(0)
 })
