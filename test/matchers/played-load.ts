@@ -32,6 +32,8 @@ export interface Model {
   readonly earlierWrites?: Clients['earlierWrites']
   /** Set if the clients' ten operations a second are a stated rate. */
   readonly isRateStated?: true
+  /** Stands in for a search for headroom. */
+  readonly onSearch?: () => Promise<void>
   /** Default: the database's clients. */
   readonly subject?: Clients['subject']
 }
@@ -100,6 +102,12 @@ class PlayedClients {
   untilSteady({ zones = ZONES, timeoutSeconds = 160 }) {
     if (!this.isRunning) throw new Error('Clients that have stopped are never served.')
     return untilSteady(this, { zones, of: undefined, limitMs: timeoutSeconds * 1000 })
+  }
+
+  async searchHeadroom() {
+    this.recordsSoFar()
+    await this.#model.onSearch?.()
+    return this.#model.onSearch !== undefined
   }
 
   recordsSoFar() {

@@ -315,3 +315,24 @@ test.for<[string, Case, string]>([
   ])
   expect(holdsOf(stage.events)).toHaveLength(1)
 })
+
+test('an outage that a search for headroom leaves behind is late harm', async () => {
+  const search = { isOver: false }
+  const { told } = await playLoad({
+    holdSeconds: 20,
+    waitSeconds: 8,
+    judge: durable,
+    async onSearch() {
+      search.isOver = true
+      await seconds(15)
+    },
+    isDown: () => search.isOver,
+  })
+  expect(told).toMatch(/^fail The writes were served steadily until/)
+})
+
+test('a database that is not served at the end of the hold gets no search', async () => {
+  let searches = 0
+  await playLoad({ ...late, onSearch: async () => void (searches += 1) })
+  expect(searches).toBe(0)
+})

@@ -116,6 +116,8 @@ export default defineConfig({
     // orders: { manifests: './deploy/orders', database: 'postgresql' },
     // Your real load: the operations a second of all zones together, and the data that fills the database.
     // stock: { manifests: './deploy/stock', rate: 3000, size: '2Gi' },
+    // A search for the most load that two zones carry.
+    // sales: { manifests: './deploy/sales', rate: 3000, headroom: true },
     // A Helm chart, and the files with its values.
     // payments: { manifests: './charts/payments', values: ['./production.yaml'] },
     // What the deployed pods may reach besides each other, DNS, the API server and the operator.
