@@ -12,6 +12,8 @@ const BESIDE_THE_COUNT: ReadonlySet<string> = new Set<(Problem | Doubt)['kind']>
   'lost-earlier-writes',
   'lost-filled-rows',
   'duplicated-writes',
+  'refused-writes',
+  'client-lost',
   'data-unavailable',
   'stale-reads',
   'unread-writes',
@@ -35,9 +37,7 @@ export function lossOf(results: readonly ScenarioResult[]): Loss {
   const ofApplication = faulted.flatMap(({ zoneTest }) => zoneTest?.trial.application?.loss ?? [])
   const others = results.flatMap(otherFindings).slice(0, MOST_NAMED)
   const gaps = gapLines(
-    faulted
-      .filter(({ zoneTest, numbers }) => !(zoneTest ? zoneTest.trial.loss : numbers?.at(-1)?.rpo))
-      .map((result) => ({ name: nameOf(result) })),
+    faulted.filter((result) => !isCounted(result)).map((result) => ({ name: nameOf(result) })),
   )
   if (counts.length === 0 && ofApplication.length === 0)
     return { lines: [...others, notMeasured('Lost writes were not counted.')], isNone: false }
@@ -56,6 +56,12 @@ export function lossOf(results: readonly ScenarioResult[]): Loss {
     lines: [...others, ...(isZero && others.length > 0 ? [] : counted), ...gaps],
     isNone: isZero && others.length + gaps.length === 0,
   }
+}
+
+function isCounted({ zoneTest, numbers }: ScenarioResult): boolean {
+  if (!zoneTest) return numbers?.at(-1)?.rpo !== undefined
+  const { loss, application } = zoneTest.trial
+  return loss !== undefined && (!application?.writes || application.loss !== undefined)
 }
 
 function byLoss(a: RecoveryPoint, b: RecoveryPoint): number {
@@ -80,15 +86,16 @@ function countText(counts: readonly RecoveryPoint[], isLowerBound: boolean): str
 /** What a result has found about the data, apart from the count of its clients' writes. */
 function otherFindings(result: ScenarioResult): Line[] {
   const { outcome, errorClass, evidence, zoneTest } = result
-  const { problems = [], problemKinds = [], application } = zoneTest?.trial ?? {}
-  const isCounted = [...countsOf(result), application?.loss].some((count) => count?.lost)
+  const { problems = [], problemKinds = [], otherDoubts = [], application } = zoneTest?.trial ?? {}
+  const isInCount = [...countsOf(result), application?.loss].some((count) => count?.lost)
   const texts = [
     ...problems.filter((_, at) => BESIDE_THE_COUNT.has(problemKinds[at] ?? '')),
+    ...otherDoubts.flatMap(({ kind, text }) => (BESIDE_THE_COUNT.has(kind) ? text : [])),
     ...evidence.flatMap(({ check, verdict, summary }) =>
       check === FILL_EVIDENCE && verdict !== 'true' ? summary : [],
     ),
   ]
-  if (errorClass === DataLossError.name && !isCounted && texts.length === 0)
+  if (errorClass === DataLossError.name && !isInCount && texts.length === 0)
     texts.push('A check found missing or wrong data.')
   const mark = outcome === 'fail' ? 'fail' : 'unknown'
   return [...new Set(texts.map((text) => firstSentence(text)))].map((text) => ({

@@ -243,3 +243,19 @@ describe('a search for headroom', () => {
     expect(page).not.toContain(MARKUP)
   })
 })
+
+test('a scenario that fails beside passed trials gets no all-clear', () => {
+  const other = { ...ended('x', 'fail'), id: 'shop/own/rows', errorClass: 'DataLossError' }
+  const ofTrials = summaryOf(trials())
+  const summary = { ...ofTrials, exitCode: 1, results: [...ofTrials.results, other] } as const
+  expect(overviews(summary)).toHaveLength(2)
+  expect(JSON.stringify(overviews(summary))).not.toContain('nothing that must be fixed')
+})
+
+test('a failure with doubts about the data is not praised for them', () => {
+  const otherDoubts = [{ kind: 'stale-reads', text: 'Writes may yet be lost.' }]
+  const failed = { survived: false, problems: ['It was down.'], problemKinds: ['over-limit'] }
+  const { survive, lost } = answersOf(summaryOf(trials({ ...failed, otherDoubts })))
+  expect(survive?.join(' ')).not.toContain('lost no acknowledged write')
+  expect(lost).toEqual([expect.stringContaining('Writes may yet be lost.')])
+})

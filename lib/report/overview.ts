@@ -46,9 +46,7 @@ export function overviews(summary: RunSummary): Overview[] {
   const isTrial = (result: ScenarioResult): boolean =>
     !result.faults?.length && answers.some(({ results }) => results.includes(result))
   const rest = summary.results.filter((result) => !isTrial(result))
-  const hasScenarios =
-    rest.flatMap(measuredFaults).length > 0 ||
-    (answers.length === 0 && openResults(rest).length > 0)
+  const hasScenarios = rest.flatMap(measuredFaults).length + openResults(rest).length > 0
   const subjects = [
     ...answers.map((one) => ofDatabase(one, one.results.filter(isTrial), summary)),
     ...(hasScenarios ? [ofScenarios(rest, summary)] : []),
@@ -91,7 +89,10 @@ function overviewOf(subject: Subject, summary: RunSummary): Omit<Overview, 'titl
         lines: withGoals('load', headroomLines(faults)),
       },
       { question: 'When was it safe again?', lines: withGoals('catch-up', safeAgainLines(faults)) },
-      { question: 'What to do next?', lines: steps.length > 0 ? steps : [lastStep(verdict)] },
+      {
+        question: 'What to do next?',
+        lines: steps.length > 0 ? steps : [lastStep(verdict, summary)],
+      },
     ],
     repeat,
     fault,
@@ -219,7 +220,9 @@ function runSteps(summary: RunSummary): Line[] {
   ].flatMap((text) => (text === false ? [] : { text }))
 }
 
-function lastStep({ mark }: Line): Line {
+function lastStep({ mark }: Line, { exitCode }: RunSummary): Line {
+  if (mark === 'pass' && exitCode !== 0)
+    return { text: 'Look at the rest of this report, because the run did not pass.' }
   if (mark === 'pass') return { text: 'The run found nothing that must be fixed.' }
   if (mark === 'fail')
     return {

@@ -149,6 +149,11 @@ export const zoneTrialSchema = z.object({
   problems: z.array(z.string()).readonly(),
   /** The kind of each of the `problems`: see `lib/verdict/trial/findings.ts`. Absent before 0.3.0. */
   problemKinds: z.array(z.string()).readonly().exactOptional(),
+  /** What a failed trial has left in doubt besides. */
+  otherDoubts: z
+    .array(z.object({ kind: z.string(), text: z.string() }))
+    .readonly()
+    .exactOptional(),
   /** Why it went wrong. Empty if it survived, or if no cause is known. */
   causes: z.array(causeSchema).readonly(),
   darkMs: z.number(),

@@ -2,13 +2,14 @@ import type { Measure } from '../../base/model/scenario.ts'
 import { type Verdict, worst } from '../../base/model/verdict.ts'
 import { formatDuration } from '../../base/std/text.ts'
 import { downtimeText, percent } from '../../base/wording/outage-text.ts'
-import { kindsIn, lateShare, type LoadScope, p99, sampleOf } from '../judge/carried.ts'
+import { kindsIn, lateShare, type LoadScope, p99, sampleOf, TELLING_NS } from '../judge/carried.ts'
 import { casesOf, type LoadRecord } from '../judge/cases.ts'
 import { type Downtime, downtime, type DowntimeScope } from '../judge/downtime.ts'
 import { type Finding, judgeLimit } from '../judge/limit.ts'
 import { MAY_BE_HIDDEN, troubleText } from '../judge/own-trouble.ts'
 import { serversIn } from '../judge/server-use.ts'
 import type { Span } from '../judge/span.ts'
+import { untakenShare } from '../judge/untaken-share.ts'
 import type { OperationGroup } from '../judge/operation-groups.ts'
 import { whyMayHaveBorrowed } from './borrowed-cpu.ts'
 import { BY_CHANCE, MIN_ACKNOWLEDGED } from './steady-service.ts'
@@ -189,6 +190,15 @@ export function checkRate(load: LoadRecord, scope: LoadScope, { when, phase }: W
   const borrowed = load.sharesCores && whyMayHaveBorrowed(serversIn(load, scope, sample))
   if (borrowed && finding.verdict === 'true')
     return { verdict: 'unknown', doubt: 'busy', text: borrowed, measures: [measure] }
+  const last = {
+    fromNs: Math.max(sample.fromNs, sample.untilNs - TELLING_NS),
+    untilNs: sample.untilNs,
+  }
+  const untaken = finding.verdict === 'true' ? untakenShare(load, last) : 0
+  if (untaken > most) {
+    const text = `Our clients left ${percent(untaken)} of the rate unsent ${when}, because some did not take over their share of a lost zone.`
+    return { verdict: 'unknown', doubt: 'unrecorded', text, measures: [measure] }
+  }
   const zones = [...scope.zones.writes, ...scope.zones.reads]
   return worded(load, { ...sample, zones }, finding, measure, told, due === 0)
 }

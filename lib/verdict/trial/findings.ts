@@ -61,6 +61,8 @@ export interface Conclusion {
   readonly survived: boolean | null
   readonly problems: readonly string[]
   readonly problemKinds: readonly (Problem | Doubt)['kind'][]
+  /** Set if a failure has doubts beside its problems. */
+  readonly otherDoubts?: readonly Doubt[]
 }
 
 /** The two checks of one set of clients. */
@@ -78,5 +80,6 @@ export function conclusionOf(all: readonly Checks[]): Conclusion {
     survived: wrong.length > 0 ? false : unknown.length > 0 ? null : true,
     problems: reasons.map(({ text }) => text),
     problemKinds: reasons.map(({ kind }) => kind),
+    ...(wrong.length > 0 && unknown.length > 0 && { otherDoubts: unknown }),
   }
 }

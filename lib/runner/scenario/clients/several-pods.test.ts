@@ -10,7 +10,7 @@ const zones = ['a', 'b', 'c']
 type IsDead = (zone: string, part: number, second: number) => boolean
 
 /** Zone a is lost after 2 of 8 s, and the others take over. The pods return for the last reads. */
-async function run(pods: number, isDead: IsDead = () => false, losesOne = false) {
+async function run(pods: number, isDead: IsDead = () => false, losesOne = false, untold?: string) {
   const sets = new Map<string, string[]>()
   const sent: { pod: string; operation: PlannedOperation }[] = []
   const clients = new ModelClients(
@@ -27,7 +27,7 @@ async function run(pods: number, isDead: IsDead = () => false, losesOne = false)
     },
   )
   await clients.run(2)
-  await clients.takeOver(['a'])
+  await clients.takeOver(['a'], untold)
   await clients.run(6)
   const taken = sent.findLast(
     ({ pod, operation }) => pod === 'c2' && operation.forZone && operation.value,
@@ -83,4 +83,9 @@ test.for<[string, number, IsDead, number]>([
   const unrecorded = load.background.filter((one) => isUnrecorded(one) && one.zone === 'b')
   expect(countOf(unrecorded)).toBe(missing)
   expect(data.verdict).toBe('true')
+})
+
+test("the rate is not proven if a pod never takes over its part of the lost zone's share", async () => {
+  const { rate } = await run(2, undefined, false, 'b1')
+  expect(rate).toMatchObject({ verdict: 'unknown', text: expect.stringContaining('unsent') })
 })

@@ -80,3 +80,16 @@ test('a fleet asks its gate before it sends, and tells it when it has stopped', 
   await fleet.stop()
   expect(gate.leave).toHaveBeenCalledOnce()
 })
+
+test('the last reads do not wait for an agent that has stayed stopped', async () => {
+  using fleet = await install([])
+  await fleet.start(0)
+  await fleet.stop()
+  const agent = fleet.agents[0]!
+  const counts = { ok: 0, fail: 0, info: 0 }
+  const unsent = { process: 'a', nextDueNs: 9e9, counts, inFlight: 0, passed: 0, takeovers: [] }
+  const status = { ...agent.status!, phase: 'stopped' as const, clients: [unsent] }
+  const readOn = vi.spyOn(agent, 'readOn').mockResolvedValue(status)
+  await fleet.allDone()
+  expect(readOn).toHaveBeenCalledOnce()
+})

@@ -23,7 +23,7 @@ export interface ZoneHistory {
   readonly records: readonly OperationRecord[]
   /** The largest difference between its times and the run's clock. */
   readonly uncertaintyNs: number
-  /** Whether the agent could not be asked at the end. */
+  /** Whether one of its agents could not be asked at the end. */
   readonly isLost: boolean
   /** How many operations left no record: they count as `info`. */
   readonly withoutRecord: number
@@ -191,8 +191,12 @@ export class AgentFleet implements Disposable {
     )
     await Promise.all(
       this.#present.map((member) =>
-        this.#until(member, 'to have sent everything', ({ clients }) =>
-          clients.every(({ nextDueNs, inFlight }) => nextDueNs === undefined && inFlight === 0),
+        this.#until(
+          member,
+          'to have sent everything',
+          ({ phase, clients }) =>
+            phase === 'stopped' ||
+            clients.every(({ nextDueNs, inFlight }) => nextDueNs === undefined && inFlight === 0),
         ),
       ),
     )
@@ -272,7 +276,7 @@ export class AgentFleet implements Disposable {
     this.background.end()
   }
 
-  #history({ agent, loads, isLost }: Member): ZoneHistory {
+  #history({ agent, loads }: Member): ZoneHistory {
     const own = agent.history.records(agent.clocks, this.startRunNs)
     const { records } = own
     // The records of the zone's other agents join the history if their sets are in doubt.
@@ -289,7 +293,7 @@ export class AgentFleet implements Disposable {
       zone: agent.zone,
       records: whole.toSorted((a, b) => a.dueNs - b.dueNs),
       uncertaintyNs: Math.max(...clocks.map(({ uncertaintyNs }) => uncertaintyNs)),
-      isLost,
+      isLost: this.#members.some((one) => one.agent.zone === agent.zone && one.isLost),
       withoutRecord: whole.length - records.length,
       unmeasured: clocks.reduce((sum, { unmeasured }) => sum + unmeasured, 0),
     }

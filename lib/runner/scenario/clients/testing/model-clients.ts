@@ -82,8 +82,11 @@ export class ModelClients {
   }
 
   /** Lets the other zones carry these. */
-  async takeOver(away: readonly string[]): Promise<void> {
-    for (const agent of this.#fleet.pods.filter(({ zone }) => !away.includes(zone)))
+  /** @param untold the pod that doesn't get the order, such as `b1` */
+  async takeOver(away: readonly string[], untold?: string): Promise<void> {
+    for (const agent of this.#fleet.pods.filter(
+      ({ zone, part }) => !away.includes(zone) && `${zone}${part}` !== untold,
+    ))
       await agent.takeOver({ away, zonesCarried: 1 })
   }
 
