@@ -9,7 +9,7 @@ import * as transport from './transport.ts'
 afterEach(() => void vi.restoreAllMocks())
 
 /** Installs one agent, whose calls fail with these errors after its first answer. */
-function install(errors: Error[], gate?: SendingGate): Promise<AgentFleet> {
+function install(errors: Error[], gate?: SendingGate, peakPerSecond = 0): Promise<AgentFleet> {
   const clock = { incarnation: 1, clockNs: 1 }
   const status = { ...clock, phase: 'empty', clients: [], lastChunk: 0 }
   let calls = 0
@@ -27,7 +27,13 @@ function install(errors: Error[], gate?: SendingGate): Promise<AgentFleet> {
   // The log makes no change, so only the nodes are read.
   return AgentFleet.install(
     Object.create({
-      cluster: { core: { listNode: async () => ({ items: [{ metadata: { name: 'n' } }] }) } },
+      cluster: {
+        core: {
+          listNode: async () => ({ items: [{ metadata: { name: 'n' } }] }),
+          readNamespacedPod: async () => ({ status: { phase: 'Failed' } }),
+        },
+      },
+      peakPerSecond,
       log: { change: async () => ({ id: 'c' }) },
       events: { emit: () => undefined },
       zones: [{ name: 'a', nodes: [{ name: 'n' }] }],
@@ -92,4 +98,13 @@ test('the last reads do not wait for an agent that has stayed stopped', async ()
   const readOn = vi.spyOn(agent, 'readOn').mockResolvedValue(status)
   await fleet.allDone()
   expect(readOn).toHaveBeenCalledOnce()
+})
+
+test('a zone is lost if any of its pods is', async () => {
+  using fleet = await install([], undefined, 9000)
+  await fleet.start(0)
+  const gone = new transport.AgentUnreachable('It did not answer.')
+  vi.spyOn(fleet.pods[1]!, 'readOn').mockRejectedValue(gone)
+  await fleet.stop()
+  expect(fleet.histories().map(({ isLost }) => isLost)).toEqual([true])
 })
