@@ -18,8 +18,13 @@ export function untakenShare({ logged, background, statedRate }: LoadRecord, spa
   const seconds = Map.groupBy(due, ({ dueNs }) => Math.floor(dueNs / SECOND_NS)).values()
   const shares = [...seconds].flatMap((all) => {
     const away = new Set(all.flatMap(({ forZone }) => forZone ?? []))
-    const sent = countOf(all.filter(({ zone }) => !away.has(zone)))
-    return away.size === 0 ? [] : Math.max(0, 1 - (sent + AT_EDGES) / statedRate)
+    const sent = all.filter(({ zone }) => !away.has(zone))
+    const own = sent.filter(({ forZone }) => forZone === undefined)
+    // All zones have equal shares.
+    const { size: spared } = new Set(own.map(({ zone }) => zone))
+    if (away.size === 0 || spared === 0) return []
+    const whole = (countOf(own) / spared) * (spared + away.size)
+    return Math.max(0, 1 - (countOf(sent) + AT_EDGES) / whole)
   })
   // With fewer seconds, their first or last one could be the median.
   return shares.length < 5 ? 0 : (shares.toSorted((a, b) => a - b)[shares.length >> 1] ?? 0)
