@@ -183,10 +183,11 @@ test("a Job's selector and a client's rate can refuse a run too", async () => {
   const job = { apiVersion: 'batch/v1', kind: 'Job', metadata: { name: 'schema' } }
   await writeFile(demo, JSON.stringify({ ...job, spec: { template: { spec: pod } } }))
   await expect(judge({ demo })).rejects.toThrow(/Job schema has no node.*the label disk=ssd\./)
-  const target = { scope: { nodeGroups: ['*'], maxBlastRadius: 10 } }
+  const zones = ['a', 'b', 'c'].map((name) => ({ name, nodes: [] }))
+  const target = { scope: { nodeGroups: ['*'], maxBlastRadius: 10 }, zones }
   const setups = await prepared({ scenarios, manifests: await ring('100Mi') })
   expect(await judgeRoom(api.cluster, setups, target, 3000)).toEqual([])
   await expect(judgeRoom(api.cluster, setups, target, 11_000)).rejects.toThrow(
-    'A client at this rate asks for 2.2 processors',
+    /A client at this rate\S* asks for 0\.7\d* processors/,
   )
 })

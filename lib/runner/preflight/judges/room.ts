@@ -47,7 +47,7 @@ const GROWTH_UNSEEN =
 export async function judgeRoom(
   cluster: Cluster,
   setups: readonly Pick<PreparedSetup, 'name' | 'objects'>[],
-  { scope }: Pick<TargetDescription, 'scope'> = {},
+  { scope, zones: tested }: Partial<Pick<TargetDescription, 'scope' | 'zones'>> = {},
   clientPeak?: number,
 ): Promise<string[]> {
   const [{ items: nodes }, { items: pods }] = await Promise.all([
@@ -63,7 +63,7 @@ export async function judgeRoom(
     for (const set of [
       ...setsOf(objects),
       ...companionsOf(objects),
-      ...clientsOf(scope, clientPeak),
+      ...clientsOf(scope, clientPeak, tested?.length),
     ]) {
       const suited = growing.filter((group) =>
         maySuit(group, set.spec?.template ?? {}, nodes, pools),
@@ -128,13 +128,13 @@ function companionsOf(objects: readonly ManifestObject[]): V1StatefulSet[] {
   })
 }
 
-function clientsOf(scope: Scope | undefined, peak: number | undefined): V1StatefulSet[] {
+function clientsOf(scope: Scope | undefined, peak: number | undefined, zones = 1): V1StatefulSet[] {
   if (!scope || peak === undefined) return []
   const spec = inScope<V1PodSpec>(
     { ...agentSpec(peak), tolerations: [{ operator: 'Exists' }] },
     scope,
   )
-  return [podsOf('A client at', { name: 'this rate' }, { spec }, podsFor(peak))]
+  return [podsOf('A client at', { name: 'this rate' }, { spec }, zones * podsFor(peak))]
 }
 
 /** The pods that will lack a node even when cordons, outages and other runs are over. */
