@@ -139,11 +139,16 @@ export function withHold(
     const isLong = !quick && info === usual.findLast(({ file }) => file === info.file)
     const seconds = Math.max(Math.ceil(holdMs / 1000), isLong ? LONG_OUTAGE_SECONDS : 0)
     if (!hasFaults(info) || seconds === 0) return info
-    const held = { ...info, heldSeconds: seconds }
-    const { typicalSeconds: declared } = info.options
-    if (declared === undefined) return held
-    return { ...held, options: { ...info.options, typicalSeconds: declared + seconds } }
+    return heldLonger(info, seconds)
   })
+}
+
+/** Adds the time by which a scenario's fault is prolonged to its estimates. */
+export function heldLonger(info: ScenarioInfo, seconds: number): ScenarioInfo {
+  const held = { ...info, heldSeconds: (info.heldSeconds ?? 0) + seconds }
+  const { typicalSeconds: declared } = info.options
+  if (declared === undefined) return held
+  return { ...held, options: { ...info.options, typicalSeconds: declared + seconds } }
 }
 
 /**

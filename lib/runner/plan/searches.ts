@@ -5,6 +5,7 @@ import type { ScenarioInfo } from '../../base/model/scenario.ts'
 import { TRIAL_KINDS, trialKindOf } from '../../base/model/trial-kinds.ts'
 import { listOf } from '../../base/std/list-of.ts'
 import type { Settings } from '../config/settings.ts'
+import { heldLonger } from './choose-scenarios.ts'
 
 /** The flags and settings that bear on a search for headroom. */
 export interface SearchFlags {
@@ -56,12 +57,7 @@ export function withSearchTimes(
   selected: readonly ScenarioInfo[],
   searches: readonly string[] = [],
 ): ScenarioInfo[] {
-  const seconds = SEARCH_MS / 1000
-  return selected.map((info) => {
-    if (!searches.includes(info.id)) return info
-    const longer = { ...info, heldSeconds: (info.heldSeconds ?? 0) + seconds }
-    const { typicalSeconds: declared } = info.options
-    if (declared === undefined) return longer
-    return { ...longer, options: { ...info.options, typicalSeconds: declared + seconds } }
-  })
+  return selected.map((info) =>
+    searches.includes(info.id) ? heldLonger(info, SEARCH_MS / 1000) : info,
+  )
 }
