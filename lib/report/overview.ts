@@ -35,10 +35,6 @@ interface Subject extends Pick<Overview, 'title' | 'repeat' | 'fault' | 'told'> 
   readonly next: readonly Line[]
 }
 
-/** The sentences of a "survives" that the answers on loss and downtime replace. */
-const FIGURES =
-  /^(None of|It lost) .* acknowledged writes|^([\w ]+[:,] )?(writes|reads) (never stopped|stopped for up to)|^Only the goal rto|^Its writes were not tested/i
-
 /** Empty if the run has neither a fault nor a result that needs attention. */
 export function overviews(summary: RunSummary): Overview[] {
   const answers = trialAnswers(summary)
@@ -134,16 +130,17 @@ function ofDatabase(
 }
 
 function databaseVerdict(answer: ZoneLossAnswer, headline: string): Line {
-  const { survives, onlyZone, accepted, rows = [] } = answer
+  const { survives, onlyZone, accepted, rows = [], figures = '' } = answer
   const why = withoutLabRemark(answer.text).slice(headline.length).trim()
   if (survives === false) return { mark: 'fail', text: `No. ${why}` }
   if (!survives && onlyZone === undefined)
     return { mark: 'unknown', text: `That is not known. ${why}` }
   const where = onlyZone === undefined ? '' : `, but only ${onlyZone} was tried`
   const but = accepted ? ', apart from the accepted risks' : ''
-  const limits = why.split(/(?<=\.) (?=[A-Z])/).filter((sentence) => !FIGURES.test(sentence))
+  // The answers on loss and downtime have the figures.
+  const limits = why.replace(figures, '').trim()
   const passed = `Yes${but}${where}. It passed ${counted(rows.length, 'trial')}.`
-  return { mark: 'pass', text: [passed, ...limits].join(' ') }
+  return { mark: 'pass', text: `${passed} ${limits}`.trim() }
 }
 
 function ofScenarios(results: readonly ScenarioResult[], summary: RunSummary): Subject {

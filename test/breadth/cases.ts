@@ -158,6 +158,12 @@ const TRIALS: readonly Case[] = [
     shows: ['trial:extraPartition/partition'],
   },
   {
+    name: 'headroom',
+    minutes: 15,
+    lines: [run(`-f ${SAMPLES}/etcd --zone us-east-1a --headroom --quick`)],
+    shows: ['trial:headroom/headroom'],
+  },
+  {
     name: 'galera',
     minutes: 5,
     lines: [run(`-f ${SAMPLES}/galera --partition ${ONE_TRIAL}`)],

@@ -4,6 +4,8 @@ import { serverUseSchema } from './server-use.ts'
 
 /** The longest time of a search, from its first step to the end of its last one. */
 export const SEARCH_MS = 10 * 60_000
+/** Faults end by themselves after 20 minutes, so neither a search nor a trial keeps one for longer than this. */
+export const LONGEST_FAULT_MS = 17 * 60_000
 
 /** Whether a fault keeps servers away for as long as a search needs. */
 export function canSearchDuring(fault: FaultName): boolean {
@@ -49,6 +51,8 @@ export type Headroom = z.infer<typeof headroomSchema>
 export const searchSchema = z.object({
   fromNs: z.number(),
   untilNs: z.number(),
+  /** From the heal that followed it to the next fault. The lost servers then catch up with its writes. */
+  backlog: z.object({ fromNs: z.number(), untilNs: z.number() }).exactOptional(),
   /** Only the clients that have made the search have its result. */
   headroom: headroomSchema.exactOptional(),
 })

@@ -63,6 +63,8 @@ export const scenarioOptionsSchema = z.object({
   eachZone: z.literal(true).exactOptional(),
   /** Set by `eachZone()` for a partition that runs only with `--partition`, or by its full id. */
   extraPartition: z.literal(true).exactOptional(),
+  /** Set by `eachZone()` for the outage that searches for headroom. */
+  forHeadroom: z.literal(true).exactOptional(),
   /**
    * Runs only for a user's database or by its full id, because the project's own manifests fail it.
    */

@@ -15,6 +15,8 @@ const zoneLossAnswerSchema = z.object({
   text: z.string(),
   /** The beginning of `text`. This and all further fields come only from the zone test. */
   headline: z.string().exactOptional(),
+  /** The part of `text` that says what a database that survives has lost, and how long it was down. */
+  figures: z.string().exactOptional(),
   setup: z.string().exactOptional(),
   /** Set if `--zone` chose one zone, and the database survived its loss. */
   onlyZone: z.string().exactOptional(),

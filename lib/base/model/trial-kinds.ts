@@ -117,6 +117,17 @@ export const TRIAL_KINDS = {
       notForExisting: 'deletes pods and volumes',
     },
   },
+  /** It has no flag of its own, because the settings of one database can ask for it too. */
+  headroom: {
+    trials: [
+      {
+        name: 'headroom',
+        title: 'the database keeps its data while the rate rises without a zone',
+        faults: ['zone-outage'],
+      },
+    ],
+    planned: 'In one more outage, it raises the rate until a limit breaks.',
+  },
 } as const satisfies Record<string, TrialKind>
 
 type Row = (typeof TRIAL_KINDS)[keyof typeof TRIAL_KINDS]
@@ -137,6 +148,7 @@ export function trialFlags(isOn: (option: TrialOption) => boolean | undefined): 
 interface Declared {
   readonly eachZone?: true
   readonly extraPartition?: true
+  readonly forHeadroom?: true
   readonly faults?: readonly FaultName[]
 }
 
@@ -144,6 +156,7 @@ interface Declared {
 export function trialKindOf({ options }: { readonly options: Declared }): Row | undefined {
   if (!options.eachZone) return undefined
   if (options.extraPartition) return TRIAL_KINDS.extraPartition
+  if (options.forHeadroom) return TRIAL_KINDS.headroom
   return Object.values(TRIAL_KINDS).find(({ trials }) =>
     trials.some(({ faults }) => faults.join() === options.faults?.join()),
   )

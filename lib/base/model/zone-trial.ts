@@ -16,6 +16,10 @@ const restartSchema = z.object({
   count: z.int(),
   /** Whether the kubelet killed it because its liveness probe had failed. */
   byProbe: z.boolean(),
+  /** Set if its last end came from the kernel, for lack of memory. */
+  isOutOfMemory: z.literal(true).exactOptional(),
+  /** Set if it restarted only once the zone was back. */
+  isAfterHeal: z.literal(true).exactOptional(),
 })
 export type Restart = z.infer<typeof restartSchema>
 

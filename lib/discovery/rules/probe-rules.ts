@@ -30,7 +30,7 @@ export const RESTARTS_WITHOUT_ZONE: Rule = {
   severity: 'high',
   isRunOnly: true,
   summary:
-    'While a zone was down, containers in the other zones crashed or failed their liveness probes.',
+    'While a zone was down or came back, containers in the other zones crashed, ran out of memory or failed their liveness probes.',
 }
 
 /** Readiness means nothing to a Service that publishes all addresses. */

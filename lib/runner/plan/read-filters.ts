@@ -8,7 +8,8 @@ import { fileStem } from '../project/collect.ts'
 import { asPath, findMatches, matchesOf } from '../project/filters.ts'
 import { isInTier, selectScenarios } from '../project/select.ts'
 import type { ExistingFlags } from './discover.ts'
-import { type TrialFlags, trialKindOf } from '../../base/model/trial-kinds.ts'
+import { wantsHeadroom } from './wants-headroom.ts'
+import { TRIAL_KINDS, type TrialFlags, trialKindOf } from '../../base/model/trial-kinds.ts'
 
 /** What `run`, `plan` and `list` read to choose scenarios. */
 export interface FilterFlags extends ExistingFlags, TrialFlags {
@@ -23,6 +24,7 @@ export interface FilterFlags extends ExistingFlags, TrialFlags {
   readonly manifests?: Readonly<Record<string, string>>
   /** Set if the command line names the manifests. Those of the config file narrow no filter. */
   readonly hasManifestsFlag?: boolean
+  readonly headroom?: true | undefined
   /** Somebody is writing scenarios, and doesn't want to wait for trials at each save. */
   readonly watch?: true
 }
@@ -42,6 +44,7 @@ export function hasOwnScenarios(all: readonly ScenarioInfo[]): boolean {
 /** Whether this is a trial that a run has only with a flag which is not given. */
 export function lacksFlag(info: ScenarioInfo, flags: Partial<FilterFlags>): boolean {
   const kind = trialKindOf(info)
+  if (kind === TRIAL_KINDS.headroom) return !wantsHeadroom(info, flags)
   return kind !== undefined && 'flag' in kind && !flags[kind.flag.option]
 }
 

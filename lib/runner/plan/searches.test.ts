@@ -2,6 +2,7 @@ import { expect, test } from 'vitest'
 import { estimateRunTime } from '../../base/model/run-time.ts'
 import type { ScenarioInfo } from '../../base/model/scenario.ts'
 import { notesOnRates, planRates } from './rates.ts'
+import { lacksFlag } from './read-filters.ts'
 import { chooseSearches, withSearchTimes } from './searches.ts'
 
 type Options = ScenarioInfo['options']
@@ -40,6 +41,17 @@ test('the first outage searches, and each scenario whose fault keeps servers awa
   expect(chooseSearches(ALL, { settings })).toEqual(['stock/each-zone/outage-1'])
 })
 
+test('the trial that is made for it searches in place of the first outage, also if only its id asks', () => {
+  const own = info('shop/each-zone/headroom', ['zone-outage'], {
+    eachZone: true,
+    forHeadroom: true,
+  })
+  const settings = { databases: { shop: { headroom: true } } }
+  expect(chooseSearches([...ALL, own], { settings })).toEqual(['shop/own/stop', own.id])
+  expect(chooseSearches([own], {})).toEqual([own.id])
+  expect([lacksFlag(own, {}), lacksFlag(own, { headroom: true })]).toEqual([true, false])
+})
+
 test('a goal is measured in another trial if no outage is chosen', () => {
   const settings = { goals: { headroom: 2 }, databases: { shop: { rate: 100, headroom: false } } }
   expect(chooseSearches([partition], { settings })).toEqual([partition.id])
@@ -56,7 +68,7 @@ test("a plan has the search's time, and its rate and traffic within the consent"
   const searches = [partition.id]
   const timed = withSearchTimes([partition, kill], searches)
   const secondsOf = (some: ScenarioInfo[]) => estimateRunTime(some).typicalSeconds
-  expect(secondsOf(timed) - secondsOf([partition, kill])).toBe(600)
+  expect(secondsOf(timed) - secondsOf([partition, kill])).toBe(1200)
   const options = { rates: { shop: 100 }, searches }
   const rates = planRates(options, timed, () => [1], new Map(), new Map([['shop', 4000]]))
   expect(notesOnRates(rates, 3, 0.02)).toEqual([

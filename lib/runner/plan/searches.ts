@@ -4,15 +4,8 @@ import { setupOfId } from '../../base/model/run-time.ts'
 import type { ScenarioInfo } from '../../base/model/scenario.ts'
 import { TRIAL_KINDS, trialKindOf } from '../../base/model/trial-kinds.ts'
 import { listOf } from '../../base/std/list-of.ts'
-import type { Settings } from '../config/settings.ts'
 import { heldLonger } from './choose-scenarios.ts'
-
-/** The flags and settings that bear on a search for headroom. */
-export interface SearchFlags {
-  readonly headroom?: true | undefined
-  readonly rate?: number | undefined
-  readonly settings?: Pick<Settings, 'databases' | 'goals'> | undefined
-}
+import { type SearchFlags, wantsHeadroom } from './wants-headroom.ts'
 
 /**
  * The ids of the scenarios that search for headroom: one trial of each test of each zone, and every other scenario
@@ -24,9 +17,9 @@ export function chooseSearches(selected: readonly ScenarioInfo[], flags: SearchF
   const { databases = {}, goals } = flags.settings ?? {}
   const hasGoal = goals?.headroom !== undefined
   const able = selected.filter(
-    ({ id, options: { faults = [] } }) =>
-      (flags.headroom ?? (hasGoal || databases[setupOfId(id)]?.headroom)) &&
-      faults.some(canSearchDuring),
+    (info) =>
+      (info.options.forHeadroom ?? wantsHeadroom(info, flags)) &&
+      info.options.faults?.some(canSearchDuring),
   )
   const searching = able.filter((info) => !info.options.eachZone || info === trialOf(info, able))
   if (flags.headroom && searching.length === 0) {
@@ -46,18 +39,23 @@ export function chooseSearches(selected: readonly ScenarioInfo[], flags: SearchF
   return searching.map(({ id }) => id)
 }
 
-/** The first outage is that of the most dangerous zone. */
+/** If a filter leaves out the trial that is made for it, the first outage is that of the most dangerous zone. */
 function trialOf({ file }: ScenarioInfo, able: readonly ScenarioInfo[]): ScenarioInfo | undefined {
   const trials = able.filter((info) => info.file === file && info.options.eachZone)
-  return trials.find((info) => trialKindOf(info) === TRIAL_KINDS.outage) ?? trials[0]
+  const ofKind = (kind: unknown): ScenarioInfo | undefined =>
+    trials.find((info) => trialKindOf(info) === kind)
+  return ofKind(TRIAL_KINDS.headroom) ?? ofKind(TRIAL_KINDS.outage) ?? trials[0]
 }
 
-/** Adds the longest time of a search to these scenarios' times, from which all estimates are made. */
+/**
+ * Adds the longest time of a search to these scenarios' times, from which all estimates are made. The lost server
+ * may need as long again to catch up with its writes.
+ */
 export function withSearchTimes(
   selected: readonly ScenarioInfo[],
   searches: readonly string[] = [],
 ): ScenarioInfo[] {
   return selected.map((info) =>
-    searches.includes(info.id) ? heldLonger(info, SEARCH_MS / 1000) : info,
+    searches.includes(info.id) ? heldLonger(info, (2 * SEARCH_MS) / 1000) : info,
   )
 }

@@ -172,7 +172,7 @@ function judgeShares(
   const atEdges = `The share of the ${what} in ${zone} that were acknowledged ${when} may have broken its limit. ${TIMES_NOT_KNOWN}`
   const limits: JudgedLimit[] = []
   if (minRatio !== undefined) {
-    const figure = unservedShare(operations, phase, isHealed)
+    const figure = unservedShare(operations, phase, isHealed, load.searches)
     const finding = judgeLimit(load, figure, 1 - minRatio + ROUNDING)
     const { bad, due, held } = finding.seen
     const afterHeal = `${held} of ${due} ${what} in ${zone} were acknowledged only after the heal, which proves nothing.`

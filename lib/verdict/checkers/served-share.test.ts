@@ -175,6 +175,13 @@ test('Answers from before a fault was seen to act measure nothing, also after an
   })
 })
 
+test('The answers after a search for headroom make up for no failure before it', () => {
+  const { seen } = casesOf(loadOf([writeAt(31, 2, FAILED), writeAt(32), writeAt(45), writeAt(46)]))
+  const shareWith = (searches: ReturnType<typeof seconds>[]) =>
+    unservedShare(({ logged }) => logged, DURING, true, searches)(seen).best
+  expect([shareWith([]), shareWith([seconds(35, 44)])]).toEqual([0.25, 0.5])
+})
+
 test('An error from before a fault was seen to act counts, also if nothing was due later', () => {
   expect(unservedIn([writeAt(20, 2, FAILED)])).toMatchObject({ bad: 1, best: 1, worst: 1 })
 })

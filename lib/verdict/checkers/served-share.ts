@@ -2,7 +2,7 @@ import { type Operation, type Share, shareIn } from '../judge/carried.ts'
 import type { Case } from '../judge/cases.ts'
 import type { Figure } from '../judge/limit.ts'
 import { SLOW_NS } from '../judge/outage.ts'
-import { SECOND_NS } from '../judge/span.ts'
+import { isIn, SECOND_NS, type Span } from '../judge/span.ts'
 import { isUnrecorded } from '../../base/model/operation.ts'
 import type { Phase } from './phases.ts'
 
@@ -19,9 +19,15 @@ export function unservedShare(
   operationsOf: (one: Case) => readonly Operation[],
   phase: Phase,
   isHealed: boolean,
+  searches: readonly Span[] = [],
 ): Figure<ServedShare> {
   const { fromNs, untilNs, seenNs = [] } = phase
   const lastSeenNs = Math.max(fromNs, ...seenNs)
+  // The seconds that a search adds to a fault must not make up for earlier failures.
+  const endsNs = [
+    untilNs,
+    ...searches.flatMap((one) => (isIn(one.fromNs, phase) ? one.fromNs : [])),
+  ]
   const hasFailed = ({ outcome }: Operation): boolean => outcome !== 'ok'
   const isHeld = (one: Operation): boolean =>
     isHealed && !hasFailed(one) && one.doneNs >= untilNs && untilNs - one.dueNs > SLOW_NS
@@ -34,14 +40,8 @@ export function unservedShare(
       .filter((early) => hasFailed(early) && early.dueNs < lastSeenNs)
       .map(({ dueNs }) => Math.max(fromNs, Math.floor(dueNs / SECOND_NS) * SECOND_NS))
     const shares = [...new Set([lastSeenNs, ...failedNs])]
-      .map((startNs) =>
-        shareIn(
-          operations,
-          { fromNs: startNs, untilNs },
-          hasFailed,
-          (any) => hasFailed(any) || isHeld(any),
-        ),
-      )
+      .flatMap((startNs) => endsNs.map((endNs) => ({ fromNs: startNs, untilNs: endNs })))
+      .map((span) => shareIn(operations, span, hasFailed, (any) => hasFailed(any) || isHeld(any)))
       .filter(({ due }) => due > 0)
     const [highest] = shares.toSorted((a, b) => b.bad / b.due - a.bad / a.due)
     return {

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import type { Headroom } from '../../base/model/headroom.ts'
-import { NO_RECORD } from '../../base/model/operation.ts'
+import { NO_RECORD, type OperationRecord } from '../../base/model/operation.ts'
 import { NO_LOAD_FACTS } from '../../base/model/rate.ts'
 import { goalsEvidence } from '../goals.ts'
 import { judgeGoals } from '../scenario/goals.ts'
@@ -9,7 +9,7 @@ import { type Fate, S, scenarioLoad } from '../testing/made-up-load.ts'
 import { evaluateClients } from '../trial/evaluate-clients.ts'
 import { factsOf, type Given } from '../trial/testing/small-trial.ts'
 import { TrialHistory } from '../trial/trial-history.ts'
-import { asBackground, withoutSearches } from './leave-out.ts'
+import { asBackground, unlessOfBacklog, withoutSearches } from './leave-out.ts'
 
 const step = { servedPerSecond: 0, servers: [] }
 const headroom: Headroom = {
@@ -95,4 +95,39 @@ test('a client that leaves no record in the overload makes the trial unknown', (
     change: ({ at, zone }) => at === 30 && zone === 'b' && { outcome: 'info', error: NO_RECORD },
   })
   expect(row.survived).toBeNull()
+})
+
+/** The searching trial's zone is back at second 100, and its writes are slow or fail as given from then on. */
+function afterHeal(change: Partial<OperationRecord>, hasBacklog: boolean, plan = {}) {
+  const backlog = { fromNs: 100 * S, untilNs: 200 * S }
+  const searches = [{ fromNs: 20 * S, untilNs: 70 * S, headroom, ...(hasBacklog && { backlog }) }]
+  const facts = factsOf({
+    plan,
+    load: withoutSearches(NO_LOAD_FACTS, searches),
+    change: ({ what, at }) =>
+      what === 'write' && at >= 110 && at < 180 && { doneNs: (at + 2) * S, ...change },
+  })
+  return evaluateClients(facts).row
+}
+
+test('a slow return after a search is unknown, but one without any answer fails', () => {
+  expect(afterHeal({}, false).survived).toBe(false)
+  expect(afterHeal({}, true)).toMatchObject({
+    survived: null,
+    problems: [expect.stringContaining('run this without a search')],
+  })
+  expect(afterHeal({ outcome: 'fail' }, true).survived).toBe(false)
+})
+
+test('a search after a passed outage of its zone leaves the return to that one', () => {
+  expect(afterHeal({}, true, { isReturnKnown: true }).survived).toBe(true)
+})
+
+test('a time to catch up that is missed after a search is unknown', () => {
+  const missed = { verdict: 'false', text: 'It took too long.', measures: [] } as const
+  const span = { fromNs: 0, untilNs: S }
+  const verdicts = [[span], [{ ...span, backlog: span }]].map(
+    (searches) => unlessOfBacklog(missed, { searches }).verdict,
+  )
+  expect(verdicts).toEqual(['false', 'unknown'])
 })

@@ -1,8 +1,10 @@
 import type { Search } from '../../base/model/headroom.ts'
 import { isUnrecorded, type OperationRecord } from '../../base/model/operation.ts'
 import type { LoadFacts } from '../../base/model/rate.ts'
+import type { Checked } from '../checkers/limits.ts'
 import { isLate } from '../judge/carried.ts'
 import { isOf } from '../judge/operation-groups.ts'
+import { bottleneckText } from '../judge/own-trouble.ts'
 import { isIn, SECOND_NS, type Span, timeIn } from '../judge/span.ts'
 
 /**
@@ -43,7 +45,21 @@ export function isLostInSearch(
 
 export const LOST_IN_SEARCH = 'No goal allows a loss during the search for headroom.'
 
-/** The facts of a load without the times of these searches. Their steps have the figures of those. */
+/** A server that needs too long for the writes of a search may be quick enough without them. */
+export function unlessOfBacklog(
+  found: Checked,
+  { searches = [] }: Pick<LoadFacts, 'searches'> = {},
+): Checked {
+  if (found.verdict !== 'false' || !searches.some(({ backlog }) => backlog)) return found
+  const measures = found.measures.map(({ holds: _holds, ...rest }) => rest)
+  const text = `${found.text} That was while ${bottleneckText('search')}`
+  return { ...found, verdict: 'unknown', text, measures }
+}
+
+/**
+ * The facts of a load without the times of these searches. Their steps have the figures of those. The backlog that
+ * they leave is a trouble of ours, so it can make a limit unknown, but never met.
+ */
 export function withoutSearches(facts: LoadFacts, searches: readonly Search[]): LoadFacts {
   if (searches.length === 0) return facts
   const { background, busy, servers } = facts
@@ -51,7 +67,10 @@ export function withoutSearches(facts: LoadFacts, searches: readonly Search[]): 
   return {
     ...facts,
     background: background.filter((one) => !isDuring(searches, one)),
-    busy: busy.filter((span) => inSearches(span) < span.untilNs - span.fromNs),
+    busy: [
+      ...busy.filter((span) => inSearches(span) < span.untilNs - span.fromNs),
+      ...searches.flatMap(({ backlog }) => (backlog ? { of: 'search' as const, ...backlog } : [])),
+    ],
     ...(servers && { servers: servers.filter((span) => inSearches(span) === 0) }),
     searches,
   }

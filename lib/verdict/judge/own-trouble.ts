@@ -32,12 +32,17 @@ export const MAY_BE_HIDDEN =
 /** Which of our own limits was reached in this time. A busy host slows the clients too. */
 export function bottleneckIn(busy: readonly BusySpan[], span: Span): BusySpan['of'] | undefined {
   const within = busy.filter((one) => timeIn([one])(span) > 0)
-  return (within.find(({ of }) => of === 'host') ?? within[0])?.of
+  return (['search', 'host', 'client'] as const).find((of) => within.some((one) => one.of === of))
+}
+
+const BOTTLENECKS: Readonly<Record<BusySpan['of'], string>> = {
+  host: "the lab's machine had no CPU time to spare. Lower the rate, or use more cores.",
+  client: 'our own clients had no CPU time to spare. Lower the rate, or give their nodes more CPU.',
+  search:
+    'the servers had the writes of the search for headroom to catch up with. To judge their return, run this without a search.',
 }
 
 /** Completes "while …", and gives advice. */
 export function bottleneckText(of: BusySpan['of']): string {
-  return of === 'host'
-    ? "the lab's machine had no CPU time to spare. Lower the rate, or use more cores."
-    : 'our own clients had no CPU time to spare. Lower the rate, or give their nodes more CPU.'
+  return BOTTLENECKS[of]
 }

@@ -20,7 +20,7 @@ import { applicationDoubts, applicationFailure, applicationText } from './applic
 import { type UntriedRisk, untriedRisks, risksRaisedBy } from './untried-risks.ts'
 import { type AnswerOptions, coverageOf, hadOutage, reasonOf } from './zone-coverage.ts'
 
-type Verdict = Pick<ZoneLossAnswer, 'survives' | 'onlyZone'> & {
+type Verdict = Pick<ZoneLossAnswer, 'survives' | 'onlyZone' | 'figures'> & {
   readonly headline: string
   readonly why: string
 }
@@ -137,12 +137,14 @@ function verdictOf(database: string, findings: Findings, onlyZone?: string): Ver
   }
   const risks = `${accepted.length === 1 ? 'risk' : 'risks'} ${listOf(accepted)}`
   const but = accepted.length > 0 ? `, apart from the accepted ${risks}` : ''
-  const why = [measuredText(rows), ...applicationText(rows), ...limits].join(' ')
+  const figures = [measuredText(rows), ...applicationText(rows)].join(' ')
+  const told = { figures, why: [figures, ...vanishedText(rows), ...limits].join(' ') }
   if (onlyZone === undefined) {
-    return { survives: true, headline: `Your ${tested} ${survive} the loss of a zone${but}.`, why }
+    const headline = `Your ${tested} ${survive} the loss of a zone${but}.`
+    return { survives: true, headline, ...told }
   }
   const headline = `Your ${tested} survived the loss of ${onlyZone}${but}. Only this zone was tried.`
-  return { survives: null, onlyZone, headline, why }
+  return { survives: null, onlyZone, headline, ...told }
 }
 
 function failureOf({ results, rows }: Findings): string | undefined {
@@ -190,7 +192,6 @@ function measuredText(rows: readonly ZoneTrial[]): string {
     sum('lost') === '0'
       ? `None ${writes} was lost.`
       : `It lost ${sum('lost')} ${writes}, which your goal allows.`,
-    ...vanishedText(rows),
     longestOutagesText(rows.filter((row) => isPlainLoss(row))),
     ...(second.length === 0 ? [] : [`With a second failure: ${longestOutagesText(second)}`]),
     ...(sick.length === 0 ? [] : [`In a sick zone: ${longestOutagesText(sick)}`]),

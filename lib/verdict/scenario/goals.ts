@@ -16,7 +16,7 @@ import {
   UNMEASURED_GOALS,
 } from '../goals.ts'
 import { checkHeadroom, headroomIn } from '../headroom/goal.ts'
-import { isLostInSearch, LOST_IN_SEARCH } from '../headroom/leave-out.ts'
+import { isLostInSearch, LOST_IN_SEARCH, unlessOfBacklog } from '../headroom/leave-out.ts'
 import type { LoadScope } from '../judge/carried.ts'
 import { STEADY_NS } from '../judge/downtime.ts'
 import { type FaultWindow, faultWindows } from './fault-windows.ts'
@@ -41,7 +41,9 @@ export function judgeGoals(record: Facts): GoalFinding[] {
       ...found.map((finding) => (one.subject === 'application' ? ofApplication(finding) : finding)),
       ...setBy(
         demands.catchUp?.goalMs === undefined ? undefined : 'goals.catchUp',
-        (one.held?.catchUps ?? []).flatMap((catchUp) => checkCatchUp(catchUp, demands.catchUp)),
+        (one.held?.catchUps ?? [])
+          .flatMap((catchUp) => checkCatchUp(catchUp, demands.catchUp))
+          .map((checked) => unlessOfBacklog(checked, one.load)),
       ),
     ]
   })

@@ -37,10 +37,14 @@ export interface ClientsVerdict {
 export function evaluateClients(facts: ClientsFacts): ClientsVerdict {
   const { plan, course, history } = facts
   const dark = history.service(plan.others, course.dark, undefined, facts.load)
-  const after =
+  const afterHeal =
     course.after && history.service(plan.others, course.after, course.returned, facts.load)
+  const after = plan.isReturnKnown ? undefined : afterHeal
   const { loss, staleReads, vanishedWrites, ...ofData } = evaluateData(facts)
-  const data = { ...ofData, unknown: [...unrecordedDoubts(facts, dark, after), ...ofData.unknown] }
+  const data = {
+    ...ofData,
+    unknown: [...unrecordedDoubts(facts, dark, afterHeal), ...ofData.unknown],
+  }
   const { limits, wasServedInDark, ...found } = evaluateService(facts, dark, after)
   // Downtime that has broken its limit needs no second message.
   const unserved = found.wrong.length > 0 ? { wrong: [], unknown: [] } : evaluateUnservedSets(facts)

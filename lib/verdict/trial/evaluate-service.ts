@@ -94,7 +94,7 @@ function withoutVerdict({ text, measures }: Checked): Checked {
 }
 
 function evaluateDowntime(
-  { plan: { zone, limitMs, hasNoLimit }, course }: ClientsFacts,
+  { plan: { zone, limitMs, hasNoLimit, isReturnKnown }, course }: ClientsFacts,
   dark: Service,
   after: Service | undefined,
   what: string,
@@ -145,7 +145,7 @@ function evaluateDowntime(
   }
   const unknown = [
     ...(hasNoLimit ? [] : doubtsIn(dark, inDark, what, `without ${zone}`)),
-    ...doubtsIn(after, later, afterReturn, 'after the heal'),
+    ...(isReturnKnown ? [] : doubtsIn(after, later, afterReturn, 'after the heal')),
   ]
   return { inDark, later, wrong: [], unknown: unknown.slice(0, 1) }
 }

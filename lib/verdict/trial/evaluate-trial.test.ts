@@ -261,6 +261,24 @@ describe('a trial that passes leaves an uncleared risk, also with --zone,', () =
   })
 })
 
+test('a survivor that runs out of memory after the heal keeps the answer from "survives"', async () => {
+  const killed = {
+    pod: 'db-1',
+    container: 'db',
+    count: 1,
+    byProbe: false,
+    isOutOfMemory: true,
+  } as const
+  let isHealing = false
+  const record = await recorded({}, () => ({
+    healing: () => (isHealing = true),
+    survivors: async () => ({ restarts: isHealing ? [killed] : [], displaced: [] }),
+  }))
+  expect(untriedRisks([evaluateTrial(record).test])).toMatchObject([
+    { text: expect.stringContaining('When a came back, container db ran out of memory in db-1') },
+  ])
+})
+
 describe('the fault', () => {
   test('lasts until a preempted server has shut down, and names that as the cause', async () => {
     const stopsLate: Model = { serves: (_, { since, isDark }) => !isDark || since < 90 }

@@ -5,6 +5,7 @@ import { judgeFilledRows } from '../checkers/filled-rows.ts'
 import type { Checked } from '../checkers/limits.ts'
 import { checkLoss, type Goal, nothingToCatchUp, ofApplication, unmeasured } from '../goals.ts'
 import { fillingVolume, harmCauses, healedEarlyText, unwatchedVolumes } from '../harm.ts'
+import { unlessOfBacklog } from '../headroom/leave-out.ts'
 import { evaluateApplication } from './evaluate-application.ts'
 import { evaluateClients } from './evaluate-clients.ts'
 import { evaluateHeadroom } from './evaluate-headroom.ts'
@@ -74,7 +75,7 @@ export function evaluateTrial(record: TrialRecord): TrialVerdict {
     ...(restarts.length > 0 && { restarts }),
     ...(displaced.length > 0 && { displaced }),
     ...(filling && { filling }),
-    ...(course.catchUp && { catchUp: course.catchUp }),
+    ...(course.catchUp && !plan.isReturnKnown && { catchUp: course.catchUp }),
     ...database.row,
     ...conclusionOf(application ? [checks, application] : [checks]),
     ...(application && { application: application.row }),
@@ -129,8 +130,12 @@ function evaluateReturn(record: TrialRecord): {
   }
 }
 
-function catchUpOf({ plan, hit, course }: TrialRecord): Checked[] {
-  if (course.catchUp) return checkCatchUp(course.catchUp, plan.catchUp)
+function catchUpOf({ plan, hit, course, clients }: TrialRecord): Checked[] {
+  if (plan.isReturnKnown) return []
+  if (course.catchUp)
+    return checkCatchUp(course.catchUp, plan.catchUp).map((one) =>
+      unlessOfBacklog(one, clients.load),
+    )
   const { goalMs } = plan.catchUp ?? {}
   if (goalMs === undefined) return []
   if (hit.pods.length === 0) return [nothingToCatchUp(goalMs)]

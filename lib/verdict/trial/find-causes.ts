@@ -41,8 +41,8 @@ export function findCauses(
   ]
   const hasFailed = data.wrong.length + service.wrong.length > 0
   const restarted = hasFailed && !isSickZone(plan) ? restartCauses(zone, restarts) : []
-  // A container may end because the service has, but a probe that kills it comes first.
-  const isKilled = restarts.some(({ byProbe }) => byProbe)
+  // A container may end because the service has, but whatever kills it comes first.
+  const isKilled = restarts.some(({ byProbe, isOutOfMemory }) => byProbe || isOutOfMemory)
   return [
     ...(hasFailed ? displacementCauses(zone, displaced) : []),
     ...(isKilled ? [...restarted, ...found] : [...found, ...restarted]),

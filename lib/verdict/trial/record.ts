@@ -91,6 +91,11 @@ export interface TrialPlan extends Pick<
   readonly catchUp?: CatchUpLimit
   /** The goal `headroom`, if this trial makes the search. */
   readonly headroom?: number
+  /**
+   * Set for the search after a passed outage of the same zone. That one has shown the service and the time to catch
+   * up after the heal, without a backlog of ours. So this trial then checks only the data, and that the servers rejoin.
+   */
+  readonly isReturnKnown?: true
   /** Set if the setting `accept` allows a load that is not carried. */
   readonly acceptsErrors?: true
   /** The zone stays dark for at least this long, unless the database has failed already. */

@@ -8,25 +8,35 @@ import { listOf } from '../../base/std/list-of.ts'
 
 /** The restarts in the other zones as the cause of an outage; none without a restart. */
 export function restartCauses(zone: string, restarts: readonly Restart[]): Cause[] {
-  const killed = restarts.filter(({ byProbe }) => byProbe)
-  const [first] = killed.length > 0 ? killed : restarts
+  const first = restarts.find((one) => endOf(one) !== 'other') ?? restarts[0]
   if (!first) return []
-  const { pod, container, byProbe } = first
-  const pods = listOf(
-    restarts
-      .filter((one) => one.container === container && one.byProbe === byProbe)
-      .map((one) => one.pod),
+  const { pod, container, isAfterHeal } = first
+  const alike = restarts.filter(
+    (one) =>
+      one.container === container && endOf(one) === endOf(first) && one.isAfterHeal === isAfterHeal,
   )
-  const advice = byProbe
-    ? {
-        reason: `Without ${zone}, the liveness probe of container ${container} failed in ${pods}, and the kubelet restarted it.`,
-        fix: 'Let that probe ask only whether its own process answers, and not about other members.',
-      }
-    : {
-        reason: `Without ${zone}, container ${container} ended and restarted in ${pods}.`,
-        fix: `Its log may say why: kubectl logs --previous ${pod} --container ${container}`,
-      }
-  return [causeOf(RESTARTS_WITHOUT_ZONE, advice)]
+  const pods = listOf(alike.map((one) => one.pod))
+  const when = isAfterHeal ? `When ${zone} came back` : `Without ${zone}`
+  const advice = {
+    memory: {
+      reason: `${when}, container ${container} ran out of memory in ${pods}, and was killed.`,
+      fix: 'Raise its memory limit, or make its caches smaller. A survivor needs memory for the whole load, and for the server that catches up.',
+    },
+    probe: {
+      reason: `${when}, the liveness probe of container ${container} failed in ${pods}, and the kubelet restarted it.`,
+      fix: 'Let that probe ask only whether its own process answers, and not about other members.',
+    },
+    other: {
+      reason: `${when}, container ${container} ended and restarted in ${pods}.`,
+      fix: `Its log may say why: kubectl logs --previous ${pod} --container ${container}`,
+    },
+  }
+  return [causeOf(RESTARTS_WITHOUT_ZONE, advice[endOf(first)])]
+}
+
+function endOf({ isOutOfMemory, byProbe }: Restart): 'memory' | 'probe' | 'other' {
+  if (isOutOfMemory) return 'memory'
+  return byProbe ? 'probe' : 'other'
 }
 
 const DISPLACED = {

@@ -1,5 +1,5 @@
 import { setTimeout as delay } from 'node:timers/promises'
-import { canSearchDuring, type Search } from '../../../base/model/headroom.ts'
+import { canSearchDuring, LONGEST_FAULT_MS, type Search } from '../../../base/model/headroom.ts'
 import type { OperationRecord } from '../../../base/model/operation.ts'
 import { MOST_RATE_PER_CLIENT, RATE_LIMITS } from '../../../base/model/rate-limits.ts'
 import { STORY } from '../../../base/model/timeline.ts'
@@ -27,8 +27,6 @@ type RunningClients = Required<
 >
 type Senders = Pick<Installed, 'fleet' | 'load' | 'database' | 'searchLimits'>
 
-/** Faults end by themselves after 20 minutes. */
-const LONGEST_FAULT_MS = 17 * 60_000
 /** The load must go on while the servers return. */
 const AFTER_FAULT_MS = 5 * 60_000
 
@@ -37,12 +35,30 @@ const JUDGED_WITHIN_NS = 120e9
 
 /** The scenario's search, on the clock of these clients. Every load that ran then has felt the overload. */
 export function searchesOf(clients: Pick<CheckedClients, 'context' | 'startedAtMs'>): Search[] {
-  const { searched } = clients.context.faultState
-  if (!searched) return []
-  const { by, startedAtMs, search } = searched
-  if (by === clients) return [search]
+  const { faultState, run } = clients.context
+  if (!faultState.searched) return []
+  const { by, startedAtMs, search } = faultState.searched
   const laterNs = Math.round((startedAtMs - clients.startedAtMs) * 1e6)
-  return [{ fromNs: search.fromNs + laterNs, untilNs: search.untilNs + laterNs }]
+  const span = { fromNs: search.fromNs + laterNs, untilNs: search.untilNs + laterNs }
+  const firstAfter = (ns: number, timesMs: readonly number[]): number =>
+    Math.min(
+      ...[...timesMs, run.timeline.nowMs()]
+        .map((atMs) => Math.round((atMs - clients.startedAtMs) * 1e6))
+        .filter((atNs) => atNs > ns),
+    )
+  const { caused } = faultState
+  const fromNs = firstAfter(
+    span.fromNs,
+    caused.map(({ healBeganAtMs }) => healBeganAtMs),
+  )
+  const untilNs = firstAfter(
+    fromNs,
+    caused.map(({ beganAtMs }) => beganAtMs),
+  )
+  const hasBacklog = lengthOf(span) > 0 && untilNs < Infinity
+  return [
+    { ...(by === clients && search), ...span, ...(hasBacklog && { backlog: { fromNs, untilNs } }) },
+  ]
 }
 
 /**

@@ -7,7 +7,7 @@ const used = { cores: 0.15, periods: 50, throttled: 25, bytes: 0 }
 const THROTTLED = { pod: 'db-0', zone: 'a', fromNs: 30e9, untilNs: 35e9, limitCores: 0.15, used }
 
 /** Each second, so many of 900 operations are served with this latency. */
-function carry(served: number, latencyMs: number, busy: BusySpan[] = []): Promise<void> {
+function carry(served: number, latencyMs: number, busy: BusySpan[] = [], cores = 0.1) {
   const background = Array.from({ length: 100 }, (_, second): Counted => {
     const dueNs = second * 1e9
     return {
@@ -24,7 +24,12 @@ function carry(served: number, latencyMs: number, busy: BusySpan[] = []): Promis
     context: Object.assign(Object.create(null), { run: { timeline } }),
     nowNs: () => 40e9,
     recordsSoFar: () => [],
-    loadFacts: { statedRate: 900, background, busy, servers: [THROTTLED] },
+    loadFacts: {
+      statedRate: 900,
+      background,
+      busy,
+      servers: [{ ...THROTTLED, used: { ...used, cores } }],
+    },
   })
 }
 
@@ -40,6 +45,15 @@ test('a database carries a rate if it answers nearly all of it in time', async (
   await expect(carry(900, 1500)).rejects.toThrow(
     'served 900 of 900 operations a second before any fault, and 0 within',
   )
+})
+
+test.for([
+  [0.149, [], 'AvailabilityError'],
+  [0.1, [], 'InconclusiveError'],
+  [0.149, [{ of: 'host', fromNs: 0, untilNs: 40e9 }], 'InconclusiveError'],
+] as const)('with %f of 0.15 cores used and %j busy, too high a rate is an %s', async (given) => {
+  const [cores, busy, name] = given
+  await expect(carry(600, 20, [...busy], cores)).rejects.toMatchObject({ name })
 })
 
 test.for([

@@ -1,5 +1,6 @@
-import { InconclusiveError, PreflightError } from '../../../base/model/errors.ts'
+import { AvailabilityError, InconclusiveError, PreflightError } from '../../../base/model/errors.ts'
 import { MOST_RATE_PER_CLIENT, MOST_RATE_WITH_RECEIPTS } from '../../../base/model/rate-limits.ts'
+import type { ServerUse } from '../../../base/model/server-use.ts'
 import { ownFile } from '../../../base/std/installation.ts'
 import { pollOrLast } from '../../../base/std/poll.ts'
 import { formatDuration } from '../../../base/std/text.ts'
@@ -33,6 +34,10 @@ const CARRIED_SECONDS = 10
 /** By then, each prompt answer has been reported. */
 const REPORTED_AFTER_SECONDS = 3
 const CARRIED_WITHIN_MS = 50_000
+/** A server that has just started may need all its CPU time to warm up, so it gets this much more. */
+const WARM_WITHIN_MS = 130_000
+/** A server that uses this share of its CPU limit can do no more. */
+const WHOLE_LIMIT = 0.9
 
 /** The rate of the scenario's database, unless the clients have their own. Each zone sends an equal share. */
 export function statedRateOf(
@@ -75,7 +80,7 @@ type RunningClients = Required<
 /**
  * Waits until the database answers nearly all operations promptly. It returns at once without a stated rate.
  *
- * @throws InconclusiveError with the rate that it has served, if it doesn't within a minute
+ * @throws AvailabilityError if it doesn't although a server uses its whole CPU limit, or else InconclusiveError
  */
 export async function untilCarried(clients: RunningClients): Promise<void> {
   const { statedRate } = clients.loadFacts
@@ -108,7 +113,17 @@ async function awaitRate(clients: RunningClients, offered: number): Promise<void
     budgetMs: CARRIED_WITHIN_MS,
     intervalMs: 1000,
   } as const
-  const last = await pollOrLast(wait, look, isCarried)
+  const serversOf = (seen: ReturnType<typeof look>): ServerUse[] => {
+    const zones = zonesFor([...new Set(seen.all.map(({ zone }) => zone))])
+    return serversIn(clients.loadFacts, { zones }, seen)
+  }
+  const isAtLimit = (seen: ReturnType<typeof look>): boolean =>
+    serversOf(seen).some(
+      ({ used, limitCores = Infinity }) => (used?.cores ?? 0) >= WHOLE_LIMIT * limitCores,
+    )
+  let last = await pollOrLast(wait, look, isCarried)
+  if (!isCarried(last) && isAtLimit(last))
+    last = await pollOrLast({ ...wait, budgetMs: WARM_WITHIN_MS }, look, isCarried)
   if (isCarried(last)) return
   const { fromNs, untilNs, all } = last
   const served = all.filter(
@@ -127,9 +142,16 @@ async function awaitRate(clients: RunningClients, offered: number): Promise<void
     throw new InconclusiveError(
       `The clients got answers to ${figures}${details}. That was while ${bottleneckText(bottleneck)}`,
     )
-  const zones = zonesFor([...new Set(all.map(({ zone }) => zone))])
-  const servers = serverSentences(serversIn(clients.loadFacts, { zones }, last))
+  const servers = serverSentences(serversOf(last))
   const sentences = [`The database served ${figures}${details}.`, ...servers, ...errors]
+  if (served.length > 0 && isAtLimit(last)) {
+    throw new AvailabilityError(
+      ["Even all zones together can't carry the rate.", ...sentences].join(' '),
+      {
+        hint: 'Raise that CPU limit, or lower the rate. With a lower rate, --headroom finds what two zones carry.',
+      },
+    )
+  }
   throw new InconclusiveError(sentences.join(' '), {
     hint:
       served.length === 0

@@ -23,7 +23,8 @@ export function durationMsOf({ isConfirmation }: Pick<NextStep, 'isConfirmation'
 }
 
 /**
- * Raises the rate until a step is bad, halves the gap, and confirms the last good rate.
+ * Short steps raise the rate until one is bad, and narrow the gap roughly. Long ones do the rest, because a server
+ * may carry a rate for some seconds that it can't carry for a minute.
  *
  * @param steps the first is at the stated rate
  * @returns `done` also if the highest rate is confirmed
@@ -32,46 +33,55 @@ export function nextStep(
   steps: readonly Step[],
   bounds: SearchBounds,
 ): NextStep | 'done' | 'out of time' {
-  const wanted = wantedStep(steps, bounds)
-  if (!wanted) return 'done'
   const timeOf = (step: Pick<NextStep, 'isConfirmation'>): number => durationMsOf(step) + PAUSE_MS
   const confirmationMs = timeOf({ isConfirmation: true })
-  const { leftMs } = bounds
-  if (leftMs < confirmationMs) return 'out of time'
-  if (wanted.isConfirmation) return wanted
-  const { good, proven } = bracketOf(steps)
-  // A probe is of use only if a confirmation can follow, and a first one may fail.
-  const reserveMs = (good === proven ? 1 : 2) * confirmationMs
-  if (leftMs >= timeOf(wanted) + reserveMs) return wanted
-  return confirm((good === proven ? wanted : (good ?? wanted)).ratePerSecond)
+  const [probe, long] = [nextProbe(steps, bounds), nextConfirmation(steps, bounds)]
+  if (probe === undefined && long === undefined) return 'done'
+  // A probe is of use only if confirmations can follow, and a first one may fail.
+  const reserveMs = (long === undefined ? 1 : 2) * confirmationMs
+  if (probe !== undefined && bounds.leftMs >= timeOf({}) + reserveMs)
+    return { ratePerSecond: probe }
+  const rate = long ?? probe
+  return rate === undefined || bounds.leftMs < confirmationMs ? 'out of time' : confirm(rate)
 }
 
-function wantedStep(
-  steps: readonly Step[],
-  { highestPerSecond, goalPerSecond = 0 }: SearchBounds,
-): NextStep | undefined {
+function nextProbe(steps: readonly Step[], { highestPerSecond }: SearchBounds): number | undefined {
   const { bad, good, proven } = bracketOf(steps)
   const [stated] = steps
-  if (!stated || !good || !proven) return undefined
-  if (!bad && good.ratePerSecond < highestPerSecond) {
+  if (!stated || !good || bad?.isConfirmation) return undefined
+  if (!bad) {
     const steepest = (highestPerSecond / stated.ratePerSecond) ** (1 / GROWTH.steps)
     const higher = rounded(good.ratePerSecond * Math.max(GROWTH.least, steepest), Math.ceil)
-    return { ratePerSecond: Math.min(highestPerSecond, higher) }
+    return good.ratePerSecond < highestPerSecond ? Math.min(highestPerSecond, higher) : undefined
   }
-  if (!bad) return good === proven ? undefined : confirm(good.ratePerSecond)
-  const decidesGoal = (from: Step): boolean =>
-    from.ratePerSecond < goalPerSecond && goalPerSecond < bad.ratePerSecond
-  if (!bad.isConfirmation) {
-    if (!areClose(good, bad))
-      return { ratePerSecond: rounded(Math.sqrt(good.ratePerSecond * bad.ratePerSecond)) }
-    // One pause of a server can spoil a short step.
-    if (steps.filter((one) => one.ratePerSecond === bad.ratePerSecond).length === 1)
-      return { ratePerSecond: bad.ratePerSecond }
-    if (good !== proven) return confirm(decidesGoal(good) ? goalPerSecond : good.ratePerSecond)
+  if (good.ratePerSecond < closeBelow(closeBelow(bad.ratePerSecond)))
+    return rounded(Math.sqrt(good.ratePerSecond * bad.ratePerSecond))
+  // One pause can spoil a short step, and a server gets faster as it warms up. So a search repeats its first bad rate.
+  const isFirstBad = bad === steps.find(({ verdict }) => verdict !== 'true')
+  return isFirstBad && good === proven ? bad.ratePerSecond : undefined
+}
+
+/** Each is chosen so that one more closes the gap, whether it is carried or not. */
+function nextConfirmation(
+  steps: readonly Step[],
+  { goalPerSecond = 0 }: SearchBounds,
+): number | undefined {
+  const { bad, good, proven } = bracketOf(steps)
+  if (!good || !proven) return undefined
+  if (!bad) return good === proven ? undefined : good.ratePerSecond
+  if (areClose(proven, bad)) {
+    const isUndecided = proven.ratePerSecond < goalPerSecond && goalPerSecond < bad.ratePerSecond
+    return isUndecided ? goalPerSecond : undefined
   }
-  // Short steps have been too hopeful, so only long ones follow.
-  if (!areClose(proven, bad)) return confirm(rounded(bad.ratePerSecond / CLOSE_ENOUGH, Math.ceil))
-  return decidesGoal(proven) ? confirm(goalPerSecond) : undefined
+  const close = closeBelow(bad.ratePerSecond)
+  // After a failed confirmation, the short steps below it have been too hopeful as well.
+  const hopedFor = Math.max(closeBelow(close), bad.isConfirmation ? 0 : good.ratePerSecond)
+  return hopedFor > proven.ratePerSecond ? hopedFor : close
+}
+
+/** The lowest rate that would end the search if it were confirmed. */
+function closeBelow(badPerSecond: number): number {
+  return rounded(badPerSecond / CLOSE_ENOUGH, Math.ceil)
 }
 
 function confirm(ratePerSecond: number): NextStep {

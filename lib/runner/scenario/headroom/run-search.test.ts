@@ -12,10 +12,12 @@ test('a search says what two zones carry, and which limit broke', async () => {
   expect(headroomSentences(found)).toEqual([
     'Without a, the database carries 425 operations a second, which is 1.4 times your 300.',
     expect.stringMatching(
-      /^It broke at 465: db-1 reached its CPU limit of 2000m: .* over a second/,
+      /^It broke at 460: db-1 reached its CPU limit of 2000m: .* over a second/,
     ),
   ])
-  expect(found.steps.at(-1)).toMatchObject({ ratePerSecond: 425, isConfirmation: true })
+  expect(found.steps).toContainEqual(
+    expect.objectContaining({ ratePerSecond: 425, isConfirmation: true }),
+  )
 })
 
 test('at any capacity, it ends within 10 minutes and 10 %, and back at the stated rate', async () => {
@@ -46,6 +48,14 @@ test('a rate that holds only for a short step is not the answer', async () => {
   expect(found.carriedPerSecond).toBeGreaterThan(450)
   expect(found.carriedPerSecond).toBeLessThanOrEqual(500)
   expect(found.brokeAtPerSecond).toBeLessThanOrEqual(550)
+})
+
+test('a server that warms up, and carries more in a short step, still gets its figure in time', async () => {
+  const warm = ({ at }: Second) => Math.min(1000, 600 + 1.5 * (at - BEGIN))
+  const model: Model = { capacity: (second) => warm(second) * (second.since < 21 ? 1.25 : 1) }
+  const found = await searchOn(model, { statedRate: 150 })
+  expect(found.carriedPerSecond).toBeGreaterThan(750)
+  expect(found.brokeAtPerSecond).toBeLessThanOrEqual(1.1 * found.carriedPerSecond!)
 })
 
 test('an outage early in the confirmation spoils it', async () => {

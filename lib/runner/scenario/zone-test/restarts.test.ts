@@ -38,6 +38,17 @@ test('the cause names the probe only if the kubelet killed that container', () =
   expect(restartCauses('z', [])).toEqual([])
 })
 
+test('a container that the kernel killed for lack of memory is named so', () => {
+  const killed = pod('a', 1)
+  killed.status!.containerStatuses![0]!.lastState = {
+    terminated: { exitCode: 137, reason: 'OOMKilled' },
+  }
+  const restarts = restartsBetween([pod('b', 0), pod('a', 0)], [pod('b', 1), killed], [])
+  expect(restartCauses('z', restarts)[0]?.reason).toBe(
+    'Without z, container db ran out of memory in a, and was killed.',
+  )
+})
+
 test('a sidecar among the init containers counts too', () => {
   const withSidecar = (restartCount: number): V1Pod => {
     const { metadata, spec, status } = pod('a', restartCount)

@@ -30,9 +30,19 @@ export function restartsBetween(
         finishedAt: lastEndOf(current)?.finishedAt,
       })
       const probes = containers.find(({ name }) => name === container)
-      return [{ pod, container, count, byProbe: isByLivenessProbe(since, count, probes) }]
+      const byProbe = isByLivenessProbe(since, count, probes)
+      const isOutOfMemory = lastEndOf(current)?.reason === 'OOMKilled'
+      return [{ pod, container, count, byProbe, ...(isOutOfMemory && { isOutOfMemory }) }]
     })
   })
+}
+
+/** Adds the containers that have restarted only since the heal. */
+export function withLaterRestarts(inDark: readonly Restart[], now: readonly Restart[]): Restart[] {
+  const later = now.filter(
+    ({ pod, container }) => !inDark.some((one) => one.pod === pod && one.container === container),
+  )
+  return [...inDark, ...later.map((one) => ({ ...one, isAfterHeal: true as const }))]
 }
 
 function isByLivenessProbe(

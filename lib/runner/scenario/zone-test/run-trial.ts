@@ -1,4 +1,5 @@
 import { isDeepStrictEqual } from 'node:util'
+import { LONGEST_FAULT_MS } from '../../../base/model/headroom.ts'
 import type { LoadFacts } from '../../../base/model/rate.ts'
 import type { ReturnedZone } from '../../../verdict/judge/downtime.ts'
 import type { ServiceWindow } from '../../../verdict/judge/outage.ts'
@@ -18,6 +19,7 @@ import {
   type WatchedClients,
 } from './steady-service.ts'
 import { ROUND_SHARE } from '../../../traffic/workloads/sweep.ts'
+import { withLaterRestarts } from './restarts.ts'
 import type { Survivors } from './survivors.ts'
 import { unsteadyBeforeFault } from './unsteady-before-fault.ts'
 import type { EndState } from './tested-database.ts'
@@ -86,8 +88,7 @@ const TRIAL_STEADY_NS = 20e9
 const CALM_NS = 5e9
 /** No operation takes longer, including its way to us. */
 const REPORTED_WITHIN_NS = 20e9
-/** Faults end by themselves after 20 minutes. */
-const MAX_DARK_NS = 17 * 60e9
+const MAX_DARK_NS = LONGEST_FAULT_MS * 1e6
 /** The time that a deleted pod in another zone gets to end, and its successor to become Ready. */
 const DISPLACED_WITHIN_NS = 5 * 60e9
 const MAX_WARM_UP_MS = 120_000
@@ -139,6 +140,10 @@ export async function runTrial(
     const { untilNs } = await (hasFailed
       ? untilCalm(world, plan.others, AFTER_FAILURE_MS, since, isAnswered)
       : untilCalm(world, plan.others, plan.limitMs + TRIAL_STEADY_NS / 1e6, since))
+    if (!hasFailed) {
+      const { restarts = [] } = (await world.survivors?.()) ?? {}
+      course = { ...course, restarts: withLaterRestarts(course.restarts ?? [], restarts) }
+    }
     await world.settle?.({ mayHaveTwoPrimaries: plan.hasOneWriter && notRejoined !== undefined })
     const stoppedNs = world.nowNs()
     await world.stop()

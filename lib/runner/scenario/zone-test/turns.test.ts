@@ -163,3 +163,32 @@ test.for([
   const trials = await trialsOf({ pods: 'abbc', primaries: '', options })
   expect(trials.filter((one) => one.startsWith('cut'))).toEqual(cuts)
 })
+
+test.for([
+  ['has passed', undefined, 'again'],
+  ['has failed', new Error('It is down.'), 'whole'],
+  ['was skipped', new UnmetNeedError('needs EC2'), 'whole'],
+] as const)('after an outage that %s, the search is judged as %s', async ([, error, expected]) => {
+  let last = ''
+  const database: Parameters<Turns['headroom']>[0] = {
+    context: { run: { options: { tier: 'full', keep: false, manifests: {}, require: [] } } },
+    outlook: async () => ({
+      zones: ['a', 'b', 'c'],
+      podZones: ['a', 'b', 'c'],
+      primaryZone: undefined,
+      primaryZones: [],
+      risks: [],
+    }),
+    movePrimaryTo: async () => false,
+    survive: async () => {
+      last = 'whole'
+      if (error) throw error
+    },
+    surviveAgain: async () => void (last = 'again'),
+  }
+  const turns = new Turns()
+  await turns.outage(database).catch(() => undefined)
+  last = ''
+  await turns.headroom(database).catch(() => undefined)
+  expect(last).toBe(expected)
+})

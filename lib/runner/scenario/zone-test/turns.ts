@@ -14,6 +14,8 @@ export type TurnDatabase = Pick<ZoneTestFixture, 'outlook'> & {
 /** What the scenarios of one `eachZone()` have done so far. They all run in one process. */
 export class Turns {
   readonly #earlier: EarlierTrial[] = []
+  /** The zones whose outage has passed. */
+  readonly #survived = new Set<string>()
   #hasFailed = false
 
   /** Runs a trial, unless an earlier one did not pass. */
@@ -91,6 +93,16 @@ export class Turns {
     await database.survive(zone, { secondFailure })
   }
 
+  /** Takes a zone away again, so that the search has an outage of its own. */
+  async headroom(database: TurnDatabase & Pick<ZoneTestFixture, 'surviveAgain'>): Promise<void> {
+    const { zone: asked } = database.context.run.options
+    const zones = asked === undefined ? byDanger(await database.outlook(), false) : [asked]
+    const known = zones.find((zone) => this.#survived.has(zone))
+    if (known !== undefined) return database.surviveAgain(known)
+    if (zones[0] === undefined) throw new UnmetNeedError('needs a zone with a usable node')
+    return database.survive(zones[0], {})
+  }
+
   async #try(database: TurnDatabase, zone: string, options: SurviveOptions): Promise<void> {
     const hadPrimary = zone === (await database.outlook()).primaryZone
     const isOutage = options.fault === undefined
@@ -102,5 +114,6 @@ export class Turns {
       if (error instanceof UnmetNeedError && options.fault !== undefined) this.#earlier.pop()
       throw error
     }
+    if (isOutage) this.#survived.add(zone)
   }
 }

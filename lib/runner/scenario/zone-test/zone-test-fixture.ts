@@ -3,6 +3,7 @@ import type { ZoneTest } from '../../../base/model/zone-trial.ts'
 import { FILL_EVIDENCE } from '../../../base/model/scenario.ts'
 import { judgeFilledRows } from '../../../verdict/checkers/filled-rows.ts'
 import { evaluateTrial } from '../../../verdict/trial/evaluate-trial.ts'
+import type { TrialPlan } from '../../../verdict/trial/record.ts'
 import { stopRun } from '../../run/run-stop.ts'
 import { concludeAll } from '../checks.ts'
 import type { ScenarioContext } from '../context.ts'
@@ -108,7 +109,23 @@ export abstract class ZoneTestFixture extends ClientsFixture<DatabaseOptions> {
    * (docs/concepts/trials.md). A scenario can do this once.
    */
   async survive(zone: ZoneLike, options: SurviveOptions = {}): Promise<void> {
-    const name = zoneNameOf(zone)
+    await this.#survive(zoneNameOf(zone), options, {})
+  }
+
+  /**
+   * The outage of a zone that has passed one in this run, for a search.
+   *
+   * @internal
+   */
+  async surviveAgain(zone: string): Promise<void> {
+    await this.#survive(zone, {}, { isReturnKnown: true })
+  }
+
+  async #survive(
+    name: string,
+    options: SurviveOptions,
+    known: Pick<TrialPlan, 'isReturnKnown'>,
+  ): Promise<void> {
     const { context } = this
     const { run, control } = context
     if (options.secondFailure) context.refuseExisting()
@@ -140,7 +157,14 @@ export abstract class ZoneTestFixture extends ClientsFixture<DatabaseOptions> {
       risks: [...risks, ...this.#ofSwitchover.risks],
     }
     control.risks?.(before.risks)
-    const trial = { context, database: this.#database, plan, isLong: longMs > 0, review, before }
+    const trial = {
+      context,
+      database: this.#database,
+      plan: { ...plan, ...known },
+      isLong: longMs > 0,
+      review,
+      before,
+    }
     context.faultState.hasTrial = true
     const { record, thrown } = await recordTrial(trial, (soFar) => {
       const { test } = evaluateTrial(soFar)
