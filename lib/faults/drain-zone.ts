@@ -5,7 +5,7 @@ import { InconclusiveError } from '../base/model/errors.ts'
 import type { Zone } from '../base/model/target.ts'
 import { budgetMs } from '../base/std/budgets.ts'
 import { poll, WaitTimeoutError } from '../base/std/poll.ts'
-import type { Fault, FaultContext, FaultEffect, FaultPlan } from './fault.ts'
+import type { Fault, FaultContext, FaultEffect, FaultPlan, FaultView } from './fault.ts'
 import { type KeptPod, keptPods, keptPodsBack } from './kept-pods.ts'
 import { podSetOf } from './pod-set-of.ts'
 import {
@@ -29,6 +29,8 @@ export interface DrainWish extends Zone {
 
 export interface DrainPlan extends FaultPlan {
   readonly zone: string
+  /** `zone us-east-1a`, or `node …`. */
+  readonly place: string
   readonly nodes: readonly NodeToCordon[]
   readonly pods: readonly PodToEvict[]
   /** The pods that come back under the same name. */
@@ -65,53 +67,19 @@ export const drainZone: Fault<DrainWish, DrainPlan, Drained> = {
   closesNodesBy: 'cordon',
   trial: ({ zones: [zone] }) => zone,
   plan: async (view, zone) => {
-    const { cluster } = view
-    const { namespace, selector: labelSelector } = podSetOf(view)
-    const nodes = await nodesToCordon(cluster, zone)
-    const { items } = await cluster.core.listNamespacedPod({ namespace, labelSelector })
-    const evictable = items.filter(
-      (pod) => isEvictable(pod) && nodes.some(({ name }) => name === pod.spec?.nodeName),
-    )
-    const pods = evictable.map(({ metadata, spec }) => {
-      const { name = '', uid = '' } = metadata ?? {}
-      return { name, uid, node: spec?.nodeName ?? '' }
-    })
-    if (pods.length === 0) {
-      throw new InconclusiveError(`Zone ${zone.name} has no pod of ${namespace} to evict.`)
-    }
-    return {
-      subject: `zone/${zone.name}`,
-      text: `Drain zone ${zone.name}, which has ${pods.map(({ name }) => name).join(', ')}.`,
-      touches: [
-        `zone/${zone.name}`,
-        ...nodes.map(({ name }) => `node/${name}`),
-        ...pods.map(({ name }) => `pod/${name}`),
-      ],
-      zone: zone.name,
-      nodes,
-      pods,
-      kept: keptPods(evictable),
-      giveUpMs: zone.giveUpMs ?? budgetMs('eviction'),
-    }
+    const subject = `zone/${zone.name}`
+    const plan = await planDrain(view, zone, `zone ${zone.name}`)
+    return { ...plan, subject, touches: [subject, ...plan.touches] }
   },
-  inject: async (context, { nodes, pods, giveUpMs }) => {
-    const changes = await cordonNodes(context, nodes)
-    const outcomes = await Promise.all(
-      pods.map(async (pod) => ({ pod, ...(await evict(context, pod, giveUpMs)) })),
-    )
-    return {
-      changes,
-      evicted: outcomes.flatMap(({ pod, evicted }) => (evicted ? [pod] : [])),
-      refused: outcomes.flatMap(({ pod, times, said }) =>
-        said === undefined ? [] : [{ pod: pod.name, times, said }],
-      ),
-    }
-  },
-  observe: async (context, { zone }, { evicted, refused }) => {
+  inject: async (context, plan) => ({
+    changes: await cordonNodes(context, plan.nodes),
+    ...(await evictAll(context, plan)),
+  }),
+  observe: async (context, { place }, { evicted, refused }) => {
     const { cluster } = context
     const { namespace } = podSetOf(context)
     const left = await poll(
-      { what: `${evicted.length} evicted pods of zone ${zone} to be gone`, budget: 'podGone' },
+      { what: `${evicted.length} evicted pods of ${place} to be gone`, budget: 'podGone' },
       async () => {
         const { items } = await cluster.core.listNamespacedPod({ namespace })
         const there = evicted.filter(({ uid }) =>
@@ -124,7 +92,7 @@ export const drainZone: Fault<DrainWish, DrainPlan, Drained> = {
     )
     return {
       text:
-        `Evicted from zone ${zone}: ${evicted.map(({ name }) => name).join(', ') || 'none'}; ` +
+        `Evicted from ${place}: ${evicted.map(({ name }) => name).join(', ') || 'none'}; ` +
         `refused: ${refused.map(({ pod, times }) => `${pod} (${times}×)`).join(', ') || 'none'}.`,
       data: { evicted, refused, pods: left.map(({ metadata }) => metadata?.name) },
     }
@@ -137,6 +105,58 @@ export const drainZone: Fault<DrainWish, DrainPlan, Drained> = {
       kept.filter((pod) => evicted.some(({ name }) => name === pod.name)),
     )
   },
+}
+
+/**
+ * Finds the pods to evict from the wish's nodes.
+ *
+ * @throws InconclusiveError if there is none
+ */
+export async function planDrain(
+  view: FaultView,
+  wish: DrainWish,
+  place: string,
+): Promise<Omit<DrainPlan, 'subject'>> {
+  const { cluster } = view
+  const { namespace, selector: labelSelector } = podSetOf(view)
+  const nodes = await nodesToCordon(cluster, wish)
+  const { items } = await cluster.core.listNamespacedPod({ namespace, labelSelector })
+  const evictable = items.filter(
+    (pod) => isEvictable(pod) && nodes.some(({ name }) => name === pod.spec?.nodeName),
+  )
+  const pods = evictable.map(({ metadata, spec }) => {
+    const { name = '', uid = '' } = metadata ?? {}
+    return { name, uid, node: spec?.nodeName ?? '' }
+  })
+  if (pods.length === 0) {
+    throw new InconclusiveError(`There is no pod of ${namespace} to evict from ${place}.`)
+  }
+  return {
+    text: `Drain ${place}, which has ${pods.map(({ name }) => name).join(', ')}.`,
+    touches: [...nodes.map(({ name }) => `node/${name}`), ...pods.map(({ name }) => `pod/${name}`)],
+    zone: wish.name,
+    place,
+    nodes,
+    pods,
+    kept: keptPods(evictable),
+    giveUpMs: wish.giveUpMs ?? budgetMs('eviction'),
+  }
+}
+
+/** Asks for the eviction of the plan's pods, all at once. */
+export async function evictAll(
+  context: FaultContext,
+  { pods, giveUpMs }: DrainPlan,
+): Promise<Omit<Drained, 'changes'>> {
+  const outcomes = await Promise.all(
+    pods.map(async (pod) => ({ pod, ...(await evict(context, pod, giveUpMs)) })),
+  )
+  return {
+    evicted: outcomes.flatMap(({ pod, evicted }) => (evicted ? [pod] : [])),
+    refused: outcomes.flatMap(({ pod, times, said }) =>
+      said === undefined ? [] : [{ pod: pod.name, times, said }],
+    ),
+  }
 }
 
 /**

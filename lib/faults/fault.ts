@@ -36,6 +36,8 @@ export interface FaultContext extends PodRules {
   readonly capacity: CapacityControl | undefined
   /** Set during an injection. Use it through `strike` in first-change.ts. */
   readonly strike?: <T>(call: () => Promise<T>) => Promise<T>
+  /** Set during an injection, for changes that the database can't feel, whatever their undo is. */
+  readonly preparations?: ChangeLog
   /**
    * Replays the undos of these changes from the journal, and waits until they are done. Healing a
    * fault and cleaning up after a crash use the same code.
@@ -147,14 +149,14 @@ export interface Fault<Params, Plan extends FaultPlan, Effect extends FaultEffec
   readonly needsRootPods?: true
   /** The same fault for a target without EC2, if that needs another method. */
   readonly withoutEc2?: AnyFault
-  /** Capabilities that the target must have. A scenario has to name them too. */
+  /** Capabilities that the target must have. Elsewhere, a scenario that declares the fault is skipped. */
   readonly needs: readonly Capability[]
   /** All its calls that change something, also those of its proof and its healing. */
   readonly calls: readonly FaultCall[]
   /** How it keeps new pods off the nodes that it touches. */
   readonly closesNodesBy: 'cordon' | 'taint' | 'nothing'
-  /** The target for the crash test. */
-  trial(site: TrialSite): Params | Promise<Params>
+  /** The target for the crash test. Absent if it destroys a volume, because that test's volumes must last. */
+  trial?(site: TrialSite): Params | Promise<Params>
   /** A possible reason why it was not seen, as a question. */
   readonly hint?: string
   /**

@@ -34,6 +34,7 @@ export function withListener(context: FaultContext, listener: ChangeListener): F
   }
   return {
     ...context,
+    preparations: log,
     strike: async (call) => {
       await confirm()
       return told(call)

@@ -4,6 +4,7 @@ import type { TargetDescription } from '../base/model/target.ts'
 import { cutOffZone } from './cut-off-zone.ts'
 import { deletedNode } from './delete-node.ts'
 import type { AnyFault } from './fault.ts'
+import { interruptedNode } from './interrupt-instance.ts'
 import * as list from './list.ts'
 
 /** Every fault by its name. Other code reads all facts about a fault here. */
@@ -54,6 +55,7 @@ export function faultOn(name: FaultName, methods: FaultMethods): AnyFault {
   const { hasEc2, freezes, cutsOff, isolates, deletesNodes } = methods
   if (name === 'zone-outage' && cutsOff) return cutOffZone
   if (name === 'terminate-instance' && deletesNodes) return deletedNode
+  if (name === 'interrupt-instance' && deletesNodes) return interruptedNode
   const fallsBack = (name === 'zone-outage' && freezes) || (name === 'zone-partition' && isolates)
   return faultNamed(name, hasEc2 && !fallsBack)
 }

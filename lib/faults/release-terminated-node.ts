@@ -1,3 +1,4 @@
+import type { V1Pod } from '@kubernetes/client-node'
 import { orAbsent, statusOf } from '../cluster/kube/client/cluster.ts'
 import { instanceIdOf } from '../cluster/kube/node-state.ts'
 import { NOTICE } from '../base/model/timeline.ts'
@@ -31,25 +32,22 @@ export async function releaseTerminatedNode(
       text: `Node ${node} was removed before it could be marked out of service. Kubernetes may wait 6 minutes before it detaches its volumes.`,
     })
   }
-  for (const { metadata: { name = '', uid = '' } = {} } of pods) {
-    await context.log.change(
-      { action: `delete pod ${name} (${uid}) by force`, undo: { kind: 'none' } },
-      () => deleteByForce(context, name, uid),
-    )
-  }
+  for (const pod of pods) await deleteByForce(context, pod)
   return changes
 }
 
-async function deleteByForce(
-  { cluster, namespace }: FaultContext,
-  name: string,
-  uid: string,
+/** Deletes a pod of the run's namespace without waiting for its kubelet. */
+export async function deleteByForce(
+  { cluster, namespace, log }: FaultContext,
+  { metadata: { name = '', uid = '' } = {} }: V1Pod,
 ): Promise<void> {
-  try {
-    const body = { preconditions: { uid }, gracePeriodSeconds: 0 }
-    await orAbsent(cluster.core.deleteNamespacedPod({ namespace, name, body }))
-  } catch (error) {
-    // Its successor already has the name.
-    if (statusOf(error) !== 409) throw error
-  }
+  const body = { preconditions: { uid }, gracePeriodSeconds: 0 }
+  await log.change({ action: `delete pod ${name} (${uid}) by force`, undo: { kind: 'none' } }, () =>
+    orAbsent(cluster.core.deleteNamespacedPod({ namespace, name, body })).catch(
+      (error: unknown) => {
+        // Its successor already has the name.
+        if (statusOf(error) !== 409) throw error
+      },
+    ),
+  )
 }

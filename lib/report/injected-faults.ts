@@ -29,7 +29,7 @@ export function injectedFaults(
     const isFreeze = name === 'zone-outage' && touches && !has('instance') && !isCutOff
     const zones = [...new Set(touched.flatMap((one) => zoneOf(one) ?? []))]
     const shutdown =
-      name === 'terminate-instance' &&
+      ['terminate-instance', 'interrupt-instance'].includes(name) &&
       shutdownSchema.catch('unknown').parse(observed?.data?.['shutdown'])
     const endMs = endOf(fault, story)
     return {
@@ -69,6 +69,8 @@ const SHUTDOWNS: Readonly<Record<Shutdown, string>> = {
   unannounced:
     'The node did not shut down in order: its kubelet did not end the pods. Its OS may still have stopped their processes and synced the disks.',
   abrupt: 'The node did not shut down in order: it lost its power while the pods were running.',
+  drained: 'The pods had stopped before the notice of their node ran out.',
+  overdue: 'A pod was still running when the notice of its node ran out.',
   unknown: 'Whether the node shut down in order is not known.',
 }
 

@@ -85,6 +85,16 @@ rules:
       - list
       - create
   - apiGroups:
+      - ""
+    resources:
+      - persistentvolumes
+    verbs:
+      - create
+      - get
+      - list
+      - watch
+      - delete
+  - apiGroups:
       - apps
     resources:
       - deployments
@@ -99,15 +109,6 @@ rules:
     verbs:
       - list
       - watch
-  - apiGroups:
-      - ""
-    resources:
-      - persistentvolumes
-    verbs:
-      - get
-      - list
-      - watch
-      - delete
   - apiGroups:
       - storage.k8s.io
     resources:

@@ -153,21 +153,21 @@ rules:
       - create
       - watch
   - apiGroups:
+      - ""
+    resources:
+      - persistentvolumes
+    verbs:
+      - create
+      - get
+      - list
+      - watch
+      - delete
+  - apiGroups:
       - discovery.k8s.io
     resources:
       - endpointslices
     verbs:
       - list
-  - apiGroups:
-      - ""
-    resources:
-      - persistentvolumes
-      - persistentvolumeclaims
-    verbs:
-      - get
-      - list
-      - watch
-      - delete
   - apiGroups:
       - storage.k8s.io
     resources:
@@ -229,6 +229,15 @@ rules:
       - get
       - list
       - create
+      - delete
+  - apiGroups:
+      - ""
+    resources:
+      - persistentvolumeclaims
+    verbs:
+      - get
+      - list
+      - watch
       - delete
   - apiGroups:
       - apps

@@ -9,7 +9,6 @@ import { scenario } from '../../fixtures/index.ts'
  */
 const needs = { zones: 3, capabilities: ['exec', 'ec2', 'outage'] } as const
 const tags = ['cassandra', 'ec2', 'zone', 'volume', 'durability']
-const faults = ['zone-outage', 'out-of-service', 'delete-pod'] as const
 
 scenario(
   'replace',
@@ -19,7 +18,7 @@ scenario(
     tags,
     tier: 'full',
     needs,
-    faults,
+    faults: ['zone-outage', 'out-of-service', 'delete-pod'],
     typicalSeconds: 280,
   },
   async ({ zones, cassandra, faults, expect }) => {
@@ -48,14 +47,14 @@ scenario(
     title: 'a node restored from a snapshot in another zone has all its rows again after a repair',
     tags,
     tier: 'full',
-    needs: { ...needs, capabilities: [...needs.capabilities, 'snapshots'] },
-    faults,
+    needs,
+    faults: ['zone-outage', 'restore-volume'],
+    skipIfRefused: true,
     typicalSeconds: 280,
   },
   async ({ zones, cassandra, faults, expect }) => {
-    const [other, victim] = await cassandra.podsInOrder()
+    const [other, victim] = [await cassandra.pod(1), await cassandra.pod(2)]
     const others = zones.filter(({ name }) => name !== victim.zone)
-    await victim.watch()
     // A read at QUORUM would repair the rows that the repair is tested with.
     const clients = await cassandra.clientsInEveryZone({
       statements: false,
@@ -68,8 +67,7 @@ scenario(
     await clients.untilServed({ operations: 100 })
 
     await faults.zoneOutage(victim.zone)
-    await faults.outOfService(victim)
-    await cassandra.restore(victim, backup, { name: other.zone })
+    await faults.restoreVolume(victim, backup, other.zone)
     await expect(victim).toReturn({ sameName: true, sameHostId: true })
     await expect(cassandra).toBeUpAndNormal()
     await expect(clients).toBeOnEveryReplica({

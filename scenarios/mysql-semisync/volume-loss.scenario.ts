@@ -14,7 +14,7 @@ scenario(
       "after the loss of the primary's volume the promoted replica has every acknowledged write",
     tags: ['mysql', 'durability'],
     needs: { zones: 2, capabilities: ['exec'] },
-    faults: ['pause-process', 'delete-pod'],
+    faults: ['lose-volume'],
     typicalSeconds: 120,
   },
   async ({ mysql, expect }) => {

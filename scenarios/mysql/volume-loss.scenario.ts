@@ -12,7 +12,7 @@ scenario(
     title: "after the loss of the primary's volume a promoted replica serves what it had received",
     tags: ['mysql', 'durability'],
     needs: { zones: 2, capabilities: ['exec'] },
-    faults: ['pause-process', 'delete-pod'],
+    faults: ['lose-volume'],
     typicalSeconds: 120,
   },
   async ({ mysql, expect }) => {

@@ -8,7 +8,7 @@ scenario(
       "after the loss of the primary's volume a standby takes over with every acknowledged write, and a new server replaces the lost one",
     tags: ['postgresql', 'durability'],
     needs: { zones: 3, capabilities: ['exec', 'cloudnative-pg'] },
-    faults: ['pause-process', 'delete-pod'],
+    faults: ['lose-volume'],
     typicalSeconds: 280,
   },
   async ({ zones, postgresql, expect }) => {

@@ -17,7 +17,13 @@ const ISOLATED = 'zone-partition-without-ec2'
 /** Not one fault, but a change for each kind of undo, all at once. */
 export const EVERY_KIND = 'every-kind'
 
-export const CRASH_FAULTS = [...FAULT_NAMES, BY_FORCE, FROZEN, ISOLATED, EVERY_KIND] as const
+export const CRASH_FAULTS = [
+  ...FAULT_NAMES.filter((name) => 'trial' in faultNamed(name)),
+  BY_FORCE,
+  FROZEN,
+  ISOLATED,
+  EVERY_KIND,
+] as const
 export type CrashFaultName = (typeof CRASH_FAULTS)[number]
 
 /** The faults of `npm run crash-test`. */
@@ -61,7 +67,7 @@ export function namedSteps(fault: CrashFaultName): string[] {
 
 const detachByForce: typeof detachVolume = {
   ...detachVolume,
-  trial: async (site) => ({ ...(await detachVolume.trial(site)), force: true }),
+  trial: async (site) => ({ ...(await detachVolume.trial!(site)), force: true }),
 }
 
 const VARIANTS = { [BY_FORCE]: detachByForce, [FROZEN]: frozenZone, [ISOLATED]: isolatedZone }

@@ -27,7 +27,7 @@ export async function causeTrial(
   caused: CausedFaults,
 ): Promise<void> {
   if (caused.has(fault)) return
-  const params = await fault.trial({
+  const params = await fault.trial?.({
     zones,
     nodesOf,
     podIn: (zone) => podIn(context, zone),

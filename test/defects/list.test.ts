@@ -20,6 +20,8 @@ const WITHOUT_DEFECT = [
   // The defect `second-server-in-terminate`.
   'cassandra/clients',
   'cassandra/machines',
+  'cassandra/one-node',
+  'cassandra/volume-loss',
   'mysql-group/zone-outage',
   // measured-loss.test.ts, and the defect `consistency-lowered`.
   'cassandra/two-zones',

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { HOLD_EVIDENCE } from '../../lib/base/model/scenario.ts'
-import { type Case, durable, pauseAndLose, playLoad } from './played-load.ts'
+import { type Case, durable, losingVolume, playLoad } from './played-load.ts'
 import type { Stage } from './played-scenario.ts'
 
 const cordon = (stage: Stage) => stage.inject('cordon-zone', 'a')
@@ -44,7 +44,7 @@ test.for<[string, Case, RegExp[]]>([
     [/no effect on cordon-zone.*had stopped the clients/],
   ],
   ['a longer holdSeconds', { holdSeconds: 20 }, [/no effect on cordon-zone.*holdSeconds/]],
-  ['a pause whose pod is gone', { body: pauseAndLose }, [/can't prolong pause-process/]],
+  ['the loss of a volume', { body: losingVolume }, [/can't prolong lose-volume/]],
   ['a kill', { fault: 'kill-process' }, [/can't prolong kill-process/]],
 ])('what a result says of --hold after %s', async ([, given, wanted]) => {
   const { evidence } = await playLoad({ run: { holdMs: 15_000 }, judge: durable, ...given })

@@ -219,8 +219,4 @@ export async function playLoad({ fault = 'cordon-zone', judge = available, ...gi
 
 export const limited = (stage: Stage) => stage.inject('zone-outage', 'a', { limitSeconds: 70 })
 
-/** As `loseVolume` does. */
-export async function pauseAndLose(stage: Stage): Promise<void> {
-  await stage.inject('pause-process', 'a')
-  for (const fault of stage.context.faultState.caused) fault.hasLostItsPod = true
-}
+export const losingVolume = (stage: Stage) => stage.inject('lose-volume', 'a')

@@ -2,7 +2,9 @@ import { vi } from 'vitest'
 import * as exec from '../../lib/cluster/kube/streams/exec.ts'
 import * as workloads from '../../lib/cluster/manifests/workload/workload.ts'
 import type { Drained } from '../../lib/faults/drain-zone.ts'
+import type { Interruption } from '../../lib/faults/interrupt-instance.ts'
 import { DrainExpectations } from '../../lib/runner/scenario/faults-fixture/drain-expectations.ts'
+import { InterruptionExpectations } from '../../lib/runner/scenario/faults-fixture/interruption-expectations.ts'
 import * as outageGuard from '../../lib/runner/scenario/faults/outage-guard.ts'
 import type { PodExpectations } from '../../lib/runner/scenario/pods/pod-expectations.ts'
 import type { Bench, Case, Cases } from './frame.ts'
@@ -62,9 +64,17 @@ function drained(
 ): Case[2] {
   return async (bench: Bench) => {
     const cluster = new MadeUpCluster(bench, ['a'])
-    const drain = { plan: { zone: 'a' }, effect: { evicted: [], refused: [], ...effect } }
+    const drain = { plan: { place: 'zone a' }, effect: { evicted: [], refused: [], ...effect } }
     const checks = new DrainExpectations(cluster.context, standIn(drain))
     bench.expect({ checks })[matcher](await cluster.pod())
+  }
+}
+
+function noticed(effect: Partial<Interruption>): Case[2] {
+  return async (bench: Bench) => {
+    const { context } = new MadeUpCluster(bench, ['a'])
+    const whole = { changes: [], stopped: [], stillRunning: [], refused: [], ...effect }
+    bench.expect({ checks: new InterruptionExpectations(context, whole) }).toHaveStoppedInTime()
   }
 }
 
@@ -187,6 +197,16 @@ export const cases: Cases = {
       leaves({ beforeWatch: goes, beforeCheck: ({ claims }) => claims.clear() }),
     ],
     ['empty', /had no claim/, leaves({ hasVolumes: false, beforeCheck: goes })],
+  ],
+  'InterruptionExpectations.toHaveStoppedInTime': [
+    ['true', /db-0 had stopped after 9/, noticed({ stopped: [{ pod: 'db-0', afterMs: 9000 }] })],
+    ['false', /not stopped.*refused to evict db-0 3/, noticed({ stillRunning: ['db-0'], refused })],
+    [
+      'false',
+      /db-0 had not stopped/,
+      noticed({ stillRunning: ['db-0'], stopped: [{ pod: 'proxy', afterMs: 1 }] }),
+    ],
+    ['empty', /nothing/, noticed({})],
   ],
   'DrainExpectations.toHaveEvicted': [
     ['true', /was evicted from zone a/, drained('toHaveEvicted', { evicted, refused })],

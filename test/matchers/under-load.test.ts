@@ -2,7 +2,7 @@ import { expect, test } from 'vitest'
 import type { FaultName } from '../../lib/base/model/built-in-faults.ts'
 import type { Clients } from '../../lib/runner/scenario/clients/clients.ts'
 import { sparedZones } from '../../lib/runner/scenario/clients/spared-zones.ts'
-import { type Case, durable, limited, load, pauseAndLose, playLoad } from './played-load.ts'
+import { type Case, durable, limited, load, losingVolume, playLoad } from './played-load.ts'
 import { play, seconds, type Stage } from './played-scenario.ts'
 
 const withProxy = (isOwned: boolean) => async (stage: Stage) => {
@@ -270,8 +270,8 @@ test.for(['cordon-zone', 'delete-pod'] as const)(
   },
 )
 
-test('a pause whose pod is gone is not held, but the clients go on', async () => {
-  const { told, lasted, ranFor } = await playLoad({ body: pauseAndLose, judge: durable })
+test('the loss of a volume is not held, but the clients go on', async () => {
+  const { told, lasted, ranFor } = await playLoad({ body: losingVolume, judge: durable })
   expect([told, lasted, ranFor]).toEqual(['pass', [5], 60])
 })
 

@@ -127,6 +127,7 @@ export const SECONDS: Readonly<Record<string, number>> = {
   'test/autoscalers/room.long.lab.test.ts': 20,
   'test/nights/nights.long.lab.test.ts': 1200,
   'test/on-call/on-call.long.lab.test.ts': 1500,
+  'test/post-mortems/post-mortems.long.lab.test.ts': 900,
   'test/own-load/examples.long.lab.test.ts': 170,
   'test/own-load/receipts.long.lab.test.ts': 100,
   'test/own-load/sql.long.lab.test.ts': 85,

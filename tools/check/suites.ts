@@ -97,6 +97,7 @@ export const SUITES: Readonly<Record<string, readonly string[]>> = {
   'test/on-call/': [],
   'test/own-load/': [],
   'test/placement/': [],
+  'test/post-mortems/': [],
   'test/releases/': [],
   'test/replays/': [],
   'test/benches/large-cluster/': ['test/runs/large-cluster'],

@@ -32,6 +32,10 @@ export interface FaultDeclaration {
   readonly cutsPower?: true
   /** Set if nothing can take it back. It then acts until its heal has seen everything return. */
   readonly endsByItself?: true
+  /** Set if a consent's `*` doesn't allow it, because owners wrote that before the fault existed. */
+  readonly mustBeNamed?: true
+  /** Other faults that together allow it too: in a scenario, a consent or the settings. */
+  readonly madeOf?: readonly string[]
   /** What it leaves its subjects like. In reports, it completes "with … " and "after … was …". */
   readonly state: string
   /** What its heal does, where "undo" would say too little. */
@@ -72,6 +76,17 @@ const DECLARATIONS = {
     sparesClients: true,
     state: 'drained',
     heal: 'uncordon the nodes',
+  },
+  'drain-node': {
+    method: 'drainNode',
+    takes: [podSchema],
+    options: { timeoutSeconds: secondsSchema },
+    targets: TARGETS,
+    breaks: 'nodes',
+    sparesClients: true,
+    mustBeNamed: true,
+    state: 'drained',
+    heal: 'uncordon the node',
   },
   'delete-pod': {
     // A scenario calls `pod.delete()`.
@@ -140,6 +155,18 @@ const DECLARATIONS = {
     state: 'terminated',
     heal: 'wait for a new node to replace the terminated one',
   },
+  'interrupt-instance': {
+    method: 'interruptInstance',
+    takes: [podSchema],
+    options: { outOfService: z.boolean() },
+    targets: TARGETS,
+    breaks: 'nodes',
+    cutsPower: true,
+    endsByItself: true,
+    mustBeNamed: true,
+    state: 'terminated after a notice of two minutes',
+    heal: 'wait for a new node to replace the terminated one',
+  },
   'reboot-instance': {
     method: 'rebootInstance',
     takes: [zoneOrPod],
@@ -158,6 +185,28 @@ const DECLARATIONS = {
     breaks: 'other',
     state: 'detached',
     heal: 'attach the volume again',
+  },
+  'lose-volume': {
+    method: 'loseVolume',
+    takes: [serverSchema],
+    options: {},
+    targets: TARGETS,
+    breaks: 'other',
+    endsByItself: true,
+    madeOf: ['pause-process', 'delete-pod'],
+    state: 'left without its volume',
+    heal: 'wait for the pod to return with an empty volume',
+  },
+  'restore-volume': {
+    method: 'restoreVolume',
+    takes: [serverSchema, objectWith('snapshot', 'the result of backUp()'), zone],
+    options: {},
+    targets: TARGETS,
+    breaks: 'other',
+    endsByItself: true,
+    mustBeNamed: true,
+    state: 'restored from a snapshot',
+    heal: 'wait for the pod to return on the copy',
   },
   'stall-volume': {
     method: 'stallVolume',
@@ -275,6 +324,17 @@ export const FAULT_NAMES: readonly FaultName[] = Object.keys(DECLARATIONS).filte
 export const SICK_ZONE_FAULTS: readonly FaultName[] = FAULT_NAMES.filter(
   (name) => DECLARATIONS[name].breaks === 'sick-zone',
 )
+
+/** The faults that a consent's `*` doesn't allow. */
+export const NAMED_FAULTS: readonly FaultName[] = FAULT_NAMES.filter(
+  (name) => SICK_ZONE_FAULTS.includes(name) || declarationOf(name).mustBeNamed,
+)
+
+/** Whether a list has the fault's name, or all that the fault is made of. */
+export function isAmong(names: readonly unknown[], fault: string): boolean {
+  const { madeOf = [fault] } = declarationOf(fault) ?? {}
+  return names.includes(fault) || madeOf.every((part) => names.includes(part))
+}
 
 /** A stored run may have a name that this version doesn't know. It has no declaration. */
 export function declarationOf(name: FaultName): FaultDeclaration

@@ -54,8 +54,6 @@ export interface ScenarioScope {
   /** The names of the manifests' objects of a kind. */
   readonly namesOf: (kind: string) => readonly string[]
   readonly pods: readonly string[]
-  /** Capabilities of the target that any of the scenarios needs. */
-  readonly needs?: readonly Capability[]
 }
 
 /**

@@ -226,9 +226,17 @@ export type FaultPicture = z.infer<typeof faultPictureSchema>
 
 /**
  * How a terminated node went down. `orderly`: its kubelet ended the pods first. `unannounced`: the
- * kubelet did not, but the OS was asked to shut down. `abrupt`: neither happened.
+ * kubelet did not, but the OS was asked to shut down. `abrupt`: neither happened. After a notice, it is
+ * `drained` if its pods had stopped in time, and otherwise `overdue`.
  */
-export const shutdownSchema = z.enum(['orderly', 'unannounced', 'abrupt', 'unknown'])
+export const shutdownSchema = z.enum([
+  'orderly',
+  'unannounced',
+  'abrupt',
+  'drained',
+  'overdue',
+  'unknown',
+])
 export type Shutdown = z.infer<typeof shutdownSchema>
 
 /** One injection. */

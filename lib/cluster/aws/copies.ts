@@ -25,9 +25,10 @@ export const preparationToken = (token: string): string => `${token}${PREPARED}`
 export const isPreparation = (token = ''): boolean => token.endsWith(PREPARED)
 const PREPARED = '.prepared'
 
-/** A disk that is attached to an instance. */
+/** A disk, and the instance that it is attached to. */
 export interface DiskOfInstance {
-  readonly instanceId: string
+  /** Without it, a snapshot needs no permission for an instance. */
+  readonly instanceId?: string
   readonly volumeId: string
   /** Tags for its snapshot. */
   readonly tags?: Readonly<Record<string, string>> | undefined
@@ -84,6 +85,12 @@ async function sendSnapshotRequest(
   options: { readonly DryRun?: true } = {},
 ): Promise<string> {
   const { client, sdk } = ec2
+  const Tags = awsTags({ ...tags, [TOKEN_TAG]: token, [SOURCE_TAG]: volumeId })
+  const TagSpecifications = [{ ResourceType: 'snapshot' as const, Tags }]
+  if (instanceId === undefined) {
+    const request = { ...options, VolumeId: volumeId, TagSpecifications }
+    return (await client.send(new sdk.CreateSnapshotCommand(request))).SnapshotId ?? ''
+  }
   const [instance] = await ec2.listInstances([instanceId])
   const others = (instance?.BlockDeviceMappings ?? [])
     .filter(({ DeviceName }) => DeviceName !== instance?.RootDeviceName)
@@ -98,12 +105,7 @@ async function sendSnapshotRequest(
         ExcludeBootVolume: true,
         ...(others.length === 0 ? {} : { ExcludeDataVolumeIds: others }),
       },
-      TagSpecifications: [
-        {
-          ResourceType: 'snapshot',
-          Tags: awsTags({ ...tags, [TOKEN_TAG]: token, [SOURCE_TAG]: volumeId }),
-        },
-      ],
+      TagSpecifications,
     }),
   )
   return Snapshots[0]?.SnapshotId ?? ''

@@ -54,6 +54,9 @@ export const NEEDED_ACTIONS: readonly NeededAction[] = [
   ec2('DeleteNetworkAcl', 'delete the network ACL that it made', 'none'),
   ec2('DetachVolume', 'take a volume away from under its database', 'none'),
   ec2('DeleteVolume', 'delete volumes that outlive their claims', 'none'),
+  ...['CreateSnapshot', 'CreateVolume', 'DeleteSnapshot'].map((name) =>
+    ec2(name, 'restore a volume from a snapshot', 'none'),
+  ),
   {
     action: 'autoscaling:DescribeAutoScalingGroups',
     check: 'call',

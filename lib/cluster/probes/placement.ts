@@ -1,8 +1,8 @@
-import type { V1Node, V1PersistentVolume, V1Pod } from '@kubernetes/client-node'
+import type { V1Node, V1Pod } from '@kubernetes/client-node'
+import { readVolume, type VolumePlacement } from '../kube/claimed-volume.ts'
 import { type Cluster, orAbsent } from '../kube/client/cluster.ts'
 import { claimsOf, isPodReady } from '../kube/pod-state.ts'
-import { zoneOfNode, zonesOfVolume } from '../kube/volume-affinity.ts'
-import { volumeIdOf } from '../kube/volume-source.ts'
+import { zoneOfNode } from '../kube/volume-affinity.ts'
 
 /** The places of a pod and its volumes; those that don't exist yet are absent. */
 export interface Placement {
@@ -15,19 +15,6 @@ export interface Placement {
   readonly otherIp?: string
   readonly ready: boolean
   readonly volumes: readonly VolumePlacement[]
-}
-
-export interface VolumePlacement {
-  readonly claim: string
-  readonly claimUid?: string
-  /** Phase of the claim, such as `Bound`; absent if there is no such claim. */
-  readonly phase?: string
-  /** Name of the persistent volume; absent while the claim is unbound. */
-  readonly volume?: string
-  /** The driver's name for it: `vol-…`. */
-  readonly volumeId?: string
-  /** Zones in which the volume's node affinity admits a pod. */
-  readonly zones: readonly string[]
 }
 
 /** Reads the places of a pod and its volumes; undefined if there is no such pod. */
@@ -44,31 +31,6 @@ export async function readPlacement(
   const volumes: VolumePlacement[] = []
   for (const claim of claimsOf(pod)) volumes.push(await readVolume(cluster, namespace, claim))
   return placementOf(pod, node, volumes)
-}
-
-/** Reads the place of a claim's volume. */
-export async function readVolume(
-  cluster: Cluster,
-  namespace: string,
-  claim: string,
-): Promise<VolumePlacement> {
-  const found = await orAbsent(
-    cluster.core.readNamespacedPersistentVolumeClaim({ namespace, name: claim }),
-  )
-  const volumeName = found?.spec?.volumeName
-  const volume: V1PersistentVolume | undefined =
-    volumeName === undefined
-      ? undefined
-      : await orAbsent(cluster.core.readPersistentVolume({ name: volumeName }))
-  const volumeId = volumeIdOf(volume)
-  return {
-    claim,
-    ...(found?.metadata?.uid === undefined ? {} : { claimUid: found.metadata.uid }),
-    ...(found?.status?.phase === undefined ? {} : { phase: found.status.phase }),
-    ...(volumeName === undefined ? {} : { volume: volumeName }),
-    ...(volumeId === undefined ? {} : { volumeId }),
-    zones: volume === undefined ? [] : zonesOfVolume(volume),
-  }
 }
 
 /**

@@ -14,7 +14,13 @@ import { findRunsNamespace } from './runs-namespace.ts'
 import { reachTarget, type StartedTarget, type Target } from './target.ts'
 
 /** The capabilities of an EKS cluster. */
-export const EKS_CAPABILITIES: readonly Capability[] = ['exec', 'outage', 'ec2', 'nacl']
+export const EKS_CAPABILITIES: readonly Capability[] = [
+  'exec',
+  'outage',
+  'ec2',
+  'nacl',
+  'snapshots',
+]
 
 export interface EksTargetOptions extends ContextOptions {
   /** Default: the one that the cluster has for this user's runs, or else one of the run's own. */

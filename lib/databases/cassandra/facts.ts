@@ -42,10 +42,7 @@ export const cassandraFacts = {
     '/bitnami/cassandra/data',
     '/cassandra_data/data',
   ],
-  calls: (setup, scope) => [
-    ...(setup === MIGRATED ? migrationCalls(scope) : []),
-    ...(scope.needs?.includes('snapshots') === true ? copyCalls(scope, 'backup') : []),
-  ],
+  calls: (setup, scope) => (setup === MIGRATED ? migrationCalls(scope) : []),
 } as const satisfies DatabaseFacts
 
 /** A pod that loads rows, and its volume. */
@@ -62,7 +59,7 @@ function migrationCalls(scope: ScenarioScope): ChangingCall[] {
   return [
     ['ec2', 'RunInstances', [ANY_INSTANCE]],
     ['ec2', 'TerminateInstances', [ANY_INSTANCE]],
-    ...copyCalls(scope, 'migration'),
+    ...copyCalls(scope),
     // The volume that carries rows from a legacy machine to a node.
     ['ec2', 'AttachVolume', [ANY_VOLUME, ANY_INSTANCE]],
     ['ec2', 'DetachVolume', [ANY_VOLUME, ANY_INSTANCE]],
@@ -74,13 +71,13 @@ function migrationCalls(scope: ScenarioScope): ChangingCall[] {
 }
 
 /** The calls for copies of volumes, and for the objects that lead the pods to them. */
-function copyCalls({ namespace, pods }: ScenarioScope, what: string): ChangingCall[] {
+function copyCalls({ namespace, pods }: ScenarioScope): ChangingCall[] {
   return [
     ['ec2', 'CreateSnapshots', ['snap-*']],
     ['ec2', 'CreateVolume', [ANY_VOLUME]],
     ['ec2', 'DeleteSnapshot', ['snap-*']],
     ['ec2', 'DeleteVolume', [ANY_VOLUME]],
-    ...madeAndDeleted('persistentvolumes', ...pods.map((pod) => `${what}-*-${pod}`)),
+    ...madeAndDeleted('persistentvolumes', ...pods.map((pod) => `migration-*-${pod}`)),
     ...madeAndDeleted('persistentvolumeclaims', ...pods.map((pod) => `${namespace}/*-${pod}`)),
   ]
 }

@@ -310,7 +310,6 @@ async function describeOn(
         customFaults: customFaultsOf(place.running),
         systems: place.systems.map(({ system }) => system),
         existing,
-        needs: place.running.flatMap(({ options: { needs } }) => needs?.capabilities ?? []),
         pods: place.systems.flatMap((system) => system.pods),
         zones: found?.zones.map(({ name }) => name) ?? ['*'],
         nodes: found?.zones.flatMap(({ nodes }) => nodes) ?? [{ name: '*' }],

@@ -11,6 +11,7 @@ const THREE_FAULTS: readonly FaultName[] = ['cordon-zone', 'detach-volume', 'ter
 const SPARING_NODES: ReadonlySet<FaultName> = new Set([
   'cordon-zone',
   'detach-volume',
+  'lose-volume',
   'stall-volume',
   'slow-volume',
 ])

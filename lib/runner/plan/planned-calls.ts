@@ -7,7 +7,6 @@ import type { CustomFault } from '../../base/model/custom-fault.ts'
 import { type ChangingCall, madeAndDeleted } from '../../base/model/database-facts.ts'
 import type { ExistingDatabase } from '../../base/model/existing-database.ts'
 import type { FaultName } from '../../base/model/scenario.ts'
-import type { Capability } from '../../base/model/target.ts'
 import { databaseOf } from '../../discovery/recognition/known-databases.ts'
 import { resourceOf } from '../../cluster/kube/resource-of.ts'
 import { isClusterScoped } from '../../cluster/manifests/transform/transforms.ts'
@@ -57,8 +56,6 @@ export interface CallScope extends FaultMethods {
   readonly systems: readonly string[]
   /** The running databases that the scenarios test. `systems` and `pods` don't have them. */
   readonly existing?: readonly ExistingDatabase[]
-  /** Capabilities of the target that any of the scenarios needs. */
-  readonly needs?: readonly Capability[]
   /** Pods of the database. */
   readonly pods: readonly string[]
   readonly nodes: readonly { readonly name: string; readonly instanceId?: string }[]
@@ -265,10 +262,10 @@ const ANY_VOLUME = 'vol-*'
 const ANY_INSTANCE = 'i-*'
 
 function scenarioCalls(scope: CallScope): ChangingCall[] {
-  const { namespace, objects, pods, systems, needs = [] } = scope
+  const { namespace, objects, pods, systems } = scope
   const namesOf = (wanted: string): string[] =>
     objects.filter(({ kind }) => kind === wanted).map(({ name }) => name)
-  const own = { namespace, namesOf, pods, needs, isLab: !scope.isShared }
+  const own = { namespace, namesOf, pods, isLab: !scope.isShared }
   const on = namesOf('StatefulSet').map((name) => `${namespace}/${name}`)
   // After scaling up, a set has pods with higher ordinals.
   const members = [...new Set(pods.map((pod) => `${namespace}/${pod.replace(/-\d+$/, '-*')}`))]

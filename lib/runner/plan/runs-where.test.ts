@@ -1,21 +1,8 @@
 import { expect, test } from 'vitest'
 import { collectScenarios } from '../project/collect.ts'
-import { faultNamed } from '../../faults/index.ts'
 import { judgeScenarios } from './runs-where.ts'
 
 const known = await collectScenarios()
-
-test('every scenario names the capabilities that its faults need', () => {
-  const forgotten = known.flatMap(({ id, options }) =>
-    (options.faults ?? []).flatMap((fault) =>
-      faultNamed(fault, !options.eachZone)
-        .needs.filter((needed) => !options.needs?.capabilities?.includes(needed))
-        .map((needed) => `${id}: ${fault}, ${needed}`),
-    ),
-  )
-  expect(known.length).toBeGreaterThan(20)
-  expect(forgotten).toEqual([])
-})
 
 test('without a context what the kind of target can do decides', async () => {
   const lacking = async (target: 'lab' | 'kubeconfig' | 'eks') => {

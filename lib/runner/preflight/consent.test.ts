@@ -55,6 +55,20 @@ test.for<[string, string, number, string]>([
   })
 })
 
+test.for([
+  ['*', ['lose-volume']],
+  ['drain-zone, terminate-instance, power-cut, delete-pod', []],
+  ['pause-process, delete-pod', ['lose-volume']],
+  ['*\ninterrupt-instance', ['interrupt-instance', 'lose-volume']],
+] as const)(
+  'a consent to %j allows only what it always did, and what it names',
+  ([faults, more]) => {
+    const later = ['drain-node', 'interrupt-instance', 'lose-volume', 'restore-volume']
+    const consent = read({ faults })
+    expect('faults' in consent && consent.faults.filter((one) => later.includes(one))).toEqual(more)
+  },
+)
+
 test('* allows no fault of a sick zone: the consent must name each', () => {
   const sick = ['zone-packet-loss', 'zone-link-cut', 'zone-volume-stall']
   const allowed = (faults: string): string[] => {

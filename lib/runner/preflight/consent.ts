@@ -2,7 +2,12 @@ import type { V1ConfigMap } from '@kubernetes/client-node'
 import { isAutoModeGroup } from '../../base/model/auto-mode.ts'
 import { CUSTOM_FAULT } from '../../base/model/custom-fault.ts'
 import { type ExistingDatabase, POWER_CUT_WARNING } from '../../base/model/existing-database.ts'
-import { FAULT_NAMES, type FaultName, SICK_ZONE_FAULTS } from '../../base/model/scenario.ts'
+import {
+  FAULT_NAMES,
+  type FaultName,
+  isAmong,
+  NAMED_FAULTS,
+} from '../../base/model/built-in-faults.ts'
 import { DEFAULT_RATE_PER_ZONE } from '../../base/model/rate.ts'
 import type { Refusal } from '../../base/model/refusal.ts'
 import { CONSENT } from '../../base/model/safety-rules.ts'
@@ -79,7 +84,8 @@ data:
   # except those of EKS Auto Mode, whose pools are called auto-mode/NAME.
   nodeGroups: |
 ${nodeGroups.map((group) => `    ${group}`).join('\n')}
-  # One a line; * means every fault except ${SICK_ZONE_FAULTS.join(', ')}.
+  # One a line; * means every fault except these:
+  # ${NAMED_FAULTS.join(', ')}.
   faults: |
 ${faults.flatMap((fault) => (fault === CUSTOM_FAULT ? [] : `    ${fault}`)).join('\n')}
   # One a line: namespaces whose pods may go down with these nodes; * means all. kube-system always may.
@@ -203,11 +209,10 @@ export function readConsent(
   }
 }
 
-/** Owners wrote `*` before the faults of a sick zone existed, so it can't stand for those. */
+/** Owners wrote `*` before some faults existed, so it can't stand for those. */
 export function allowsFault(named: readonly string[], fault: string): boolean {
   if (fault === CUSTOM_FAULT) return false
-  const isSick = SICK_ZONE_FAULTS.some((sick) => sick === fault)
-  return named.includes(fault) || (named.includes('*') && !isSick)
+  return isAmong(named, fault) || (named.includes('*') && !isAmong(NAMED_FAULTS, fault))
 }
 
 /** Owners wrote `*` before a run could touch a node of Auto Mode, so it can't stand for those. */

@@ -1,5 +1,7 @@
 import type { ScenarioInfo } from '../../base/model/scenario.ts'
 import type { Target } from '../../cluster/targets/target.ts'
+import { faultNamed } from '../../faults/index.ts'
+import { destroysNodes } from './outage/local-volumes.ts'
 
 /** The warning with which a run begins if it may terminate a node, because that can't be undone. */
 export function terminationNotice(
@@ -7,7 +9,7 @@ export function terminationNotice(
   { kind }: Pick<Target, 'kind'>,
 ): string | undefined {
   const { length } = selected.filter(({ options }) =>
-    options.faults?.includes('terminate-instance'),
+    options.faults?.some((fault) => destroysNodes(faultNamed(fault))),
   )
   if (length === 0 || kind === 'kubeconfig') return undefined
   const nodes = length === 1 ? 'a node' : 'nodes'

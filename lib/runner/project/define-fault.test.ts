@@ -15,7 +15,6 @@ const optionsOf = (...faults: readonly unknown[]) => readDeclaration('f', 'x', {
 
 test.for<[object, string]>([
   [{ name: 'No DNS' }, 'name must be lower-case words with dashes'],
-  [{ name: 'power-cut' }, 'name must not be that of a built-in fault'],
   [{ does: undefined }, 'does is missing'],
   [{ undo: () => undefined }, "the definition can't have the field undo"],
   [{ changes: [] }, 'changes must not be empty'],

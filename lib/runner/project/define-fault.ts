@@ -13,7 +13,6 @@ import {
   rolloutSchema,
 } from '../../base/model/custom-fault.ts'
 import { DeclarationError } from '../../base/model/errors.ts'
-import { FAULT_NAMES } from '../../base/model/scenario.ts'
 
 const PATCHES =
   "A patch can change the spec of the setup's own workloads. Otherwise it can lower spec.replicas of a Deployment, or add labels to spec.template.spec.nodeSelector of a DaemonSet or to spec.selector of a Service."
@@ -98,10 +97,6 @@ export function readCustomFault(definition: unknown, where: string): CustomFault
         ? { hint: KINDS }
         : {}
     throw new DeclarationError(`${fault}, ${path} ${issue?.message}.`, options)
-  }
-  // Users could choose the name `zone-delay` before the built-in fault existed.
-  if (data.name !== 'zone-delay' && FAULT_NAMES.some((builtIn) => builtIn === data.name)) {
-    throw new DeclarationError(`${fault}, name must not be that of a built-in fault.`)
   }
   const entries = consentEntriesOf(data)
   const [problem] = [

@@ -2,6 +2,7 @@ import { type LabShape, plainShape } from '../../base/model/lab-shape.ts'
 import type { ScenarioInfo } from '../../base/model/scenario.ts'
 import { CAPABILITIES, type TargetDescription } from '../../base/model/target.ts'
 import { TRIAL_KINDS, trialKindOf } from '../../base/model/trial-kinds.ts'
+import { faultOn, methodsOf } from '../../faults/index.ts'
 import type { CountedZone } from './zone-turns.ts'
 import { declarationOf } from '../../base/model/built-in-faults.ts'
 
@@ -62,20 +63,25 @@ export function unmetNeeds(
       `${nodesPerZone} nodes in each zone (the smallest has ${usable.length ? smallest : 0})`,
     )
   }
-  for (const capability of capabilities) {
+  const { faults = [] } = info.options
+  const ofFaults = faults
+    .filter((fault) => declarationOf(fault).targets.includes(target.kind))
+    .flatMap((fault) => faultOn(fault, methodsOf(target)).needs)
+  for (const capability of new Set([...capabilities, ...ofFaults])) {
     if (!target.capabilities.includes(capability)) {
       const why = target.missing?.[capability] ?? `target ${target.kind} lacks it`
       unmet.push(`the capability ${capability} (${why})`)
     }
   }
-  const { faults = [] } = info.options
-  const impossible = faults.find((fault) => target.impossible?.[fault] !== undefined)
-  const absent = faults.find((fault) => !declarationOf(fault).targets.includes(target.kind))
-  if (absent !== undefined) {
-    const { targets } = declarationOf(absent)
-    unmet.push(`the fault ${absent} (only the ${targets.join(' or ')} target has it)`)
-  } else if (impossible !== undefined) {
-    unmet.push(`the fault ${impossible} (${target.impossible?.[impossible]})`)
+  const ruledOut = faults.flatMap((fault) => {
+    const { targets } = declarationOf(fault)
+    const why = targets.includes(target.kind)
+      ? target.impossible?.[fault]
+      : `only the ${targets.join(' or ')} target has it`
+    return why === undefined ? [] : `the fault ${fault} (${why})`
+  })
+  if (ruledOut.length > 0) {
+    unmet.push(...ruledOut)
   } else if (
     target.freezesBecause &&
     faults.includes('zone-outage') &&
@@ -85,7 +91,8 @@ export function unmetNeeds(
   } else if (
     target.cutsOffBecause &&
     faults.includes('zone-outage') &&
-    trialKindOf(info) !== TRIAL_KINDS.outage
+    trialKindOf(info) !== TRIAL_KINDS.outage &&
+    !info.options.forHeadroom
   ) {
     unmet.push(`an outage that stops the servers (${target.cutsOffBecause})`)
   }

@@ -38,6 +38,8 @@ describe('the radius of scenarios', () => {
       'delete-pod',
       'kill-process',
       'pause-process',
+      'lose-volume',
+      'restore-volume',
       'stall-volume',
       'slow-volume',
       'zone-volume-stall',

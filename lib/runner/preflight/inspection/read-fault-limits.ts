@@ -3,6 +3,7 @@ import type { TargetDescription } from '../../../base/model/target.ts'
 import { isOfAutoMode } from '../../../cluster/kube/autoscalers.ts'
 import { AUTO_MODE_RIGHTS } from '../rights/auto-mode-rights.ts'
 import { missingVerbs } from '../rights/missing-rights.ts'
+import { RESTORED_VOLUMES } from '../rights/needed-rights.ts'
 import { askAws, readLimits, readSubnets } from '../ask-aws.ts'
 import { isRefusal } from '../consent.ts'
 import type { FaultLimits } from '../judges/fault-limits.ts'
@@ -52,6 +53,9 @@ export async function readFaultLimits(
     mayDeleteNodes:
       !nodes.some((node) => isOfAutoMode(node)) ||
       (await missingVerbs(cluster, AUTO_MODE_RIGHTS.termination, undefined)).length === 0,
+    mayMakeVolumes:
+      !left.faults.includes('restore-volume') ||
+      (await missingVerbs(cluster, RESTORED_VOLUMES, undefined)).length === 0,
     groups,
     growing: site.growing,
     deployments: site.facts.deployments,

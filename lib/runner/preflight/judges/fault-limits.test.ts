@@ -50,6 +50,7 @@ const limits = (facts: Partial<LimitFacts>): Promise<FaultLimits> =>
     ...facts,
   })
 
+const TERMINATIONS: FaultName[] = ['terminate-instance', 'interrupt-instance']
 const STOPS = ['stop-instance', 'power-cut', 'out-of-service', 'zone-outage', 'two-zone-outage']
 
 test.for<[string, Partial<LimitFacts>, string[]]>([
@@ -57,20 +58,20 @@ test.for<[string, Partial<LimitFacts>, string[]]>([
   ['Spot', spot, STOPS],
   ['Spot out of scope', { instances: [{ ...instance, id: 'i-9', isSpot: true }] }, []],
   ['a public address that a stop takes away', unaddressed, STOPS],
-  ['local disks', disks, [...STOPS, 'terminate-instance']],
+  ['local disks', disks, [...STOPS, ...TERMINATIONS]],
   ['local disks that may be erased', { ...disks, consent: { eraseDisksOf: ['db'] } }, []],
   ['local disks, if all may be erased', { ...disks, consent: { eraseDisksOf: ['*'] } }, []],
-  ['Karpenter', { nodes: [managed, pooled] }, [...STOPS, 'terminate-instance', 'reboot-instance']],
+  ['Karpenter', { nodes: [managed, pooled] }, [...STOPS, ...TERMINATIONS, 'reboot-instance']],
   ['a NodePool that may grow', growing('db'), [...STOPS, 'reboot-instance']],
   [
     'a NodePool, if only another may grow',
     growing('web'),
-    [...STOPS, 'terminate-instance', 'reboot-instance'],
+    [...STOPS, ...TERMINATIONS, 'reboot-instance'],
   ],
   ['a termination handler with a queue', handler('true'), STOPS],
   ['a termination handler without a queue', handler('false'), []],
   ['a termination handler without pods', handler('true', 0), []],
-  ['a label set by hand', { nodes: [labelled], groups: ['team=db'] }, ['terminate-instance']],
+  ['a label set by hand', { nodes: [labelled], groups: ['team=db'] }, [...TERMINATIONS]],
   [
     'a label that the node group sets',
     {
@@ -162,12 +163,30 @@ const using = (faults: FaultName[], capabilities: Capability[] = []) => ({
   options: { tags: [], faults, needs: { capabilities } },
 })
 
-test('Auto Mode rules out what AWS forbids, and nothing else', async () => {
+test('a role that may not create volumes rules out only the restore', async () => {
+  expect((await limits({ mayMakeVolumes: false })).impossible).toEqual({
+    'restore-volume': expect.stringContaining('the roles that init writes now'),
+  })
+})
+
+test('a scenario is told all that its faults lack, also what it has not named', () => {
+  const target = targetLike({ kind: 'kubeconfig', capabilities: ['exec'] })
+  expect(
+    unmetNeeds(using(['interrupt-instance', 'zone-delay', 'capacity-outage']), target),
+  ).toEqual([
+    expect.stringContaining('the capability ec2'),
+    expect.stringContaining('the fault zone-delay'),
+    expect.stringContaining('the fault capacity-outage'),
+  ])
+})
+
+test('Auto Mode rules out what AWS forbids, and a restore', async () => {
   const { impossible = {} } = await onAutoMode({ freezeNodesOf: ['auto-mode/db'] })
   expect(Object.keys(impossible).toSorted()).toEqual([
     'out-of-service',
     'power-cut',
     'reboot-instance',
+    'restore-volume',
     'slow-volume',
     'stall-volume',
     'stop-instance',
@@ -201,7 +220,7 @@ test.for<[string, LimitFacts['consent'], Partial<LimitFacts>, string]>([
 })
 
 test("a cut of the network doesn't replace the outage of a scenario", async () => {
-  const target = targetLike({ capabilities: ['outage'], ...(await onAutoMode(CUT)) })
+  const target = targetLike({ capabilities: ['outage', 'nacl'], ...(await onAutoMode(CUT)) })
   expect(unmetNeeds(using(['zone-outage']), target)).toEqual([
     expect.stringMatching(/^an outage that stops the servers/),
   ])

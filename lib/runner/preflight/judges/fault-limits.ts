@@ -33,6 +33,8 @@ export interface LimitFacts {
   readonly consent: Partial<Pick<Consent, 'eraseDisksOf' | 'freezeNodesOf' | 'faults'>>
   /** False if the run's user may not, which a termination on Auto Mode needs. */
   readonly mayDeleteNodes?: boolean
+  /** False if the run's user may not create PersistentVolumes. */
+  readonly mayMakeVolumes?: boolean
   /** The names and labels that put the nodes in scope. */
   readonly groups?: readonly string[]
   readonly growing?: readonly GrowingGroup[]
@@ -215,6 +217,16 @@ function obstaclesOf(facts: LimitFacts): Obstacle[] {
         `the run may not delete a node of ${groups}, which the RBAC of init allows for Auto Mode`,
     },
     {
+      rulesOut: makesVolumes,
+      isOn: isOfAutoMode,
+      why: (groups) => `zonefall can't make volumes for the storage driver of ${groups}`,
+    },
+    {
+      rulesOut: (fault) => makesVolumes(fault) && facts.mayMakeVolumes === false,
+      isOn: () => true,
+      why: () => 'the run may not create volumes, which the roles that init writes now allow',
+    },
+    {
       // It reacts to the stop itself, and to a status check of EC2 that fails for two minutes.
       rulesOut: (fault) => stops(fault) || calls(fault, 'RebootInstances'),
       isOn: (node) => nodePoolOf(node) !== undefined,
@@ -292,6 +304,10 @@ function drainsStoppedNodes({ spec }: V1Deployment): boolean {
 
 function calls(fault: AnyFault, ...names: readonly string[]): boolean {
   return fault.calls.some(([, call, on]) => names.includes(call) && on === 'instances')
+}
+
+function makesVolumes(fault: AnyFault): boolean {
+  return fault.calls.some(([, call]) => call === 'CreateVolume')
 }
 
 /** Whether a fault stops an instance, or needs a stopped one. */

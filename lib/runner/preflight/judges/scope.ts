@@ -1,3 +1,4 @@
+import { isAmong } from '../../../base/model/built-in-faults.ts'
 import { nodesHit, reachesNodes } from '../../../faults/reach.ts'
 import { takesRunPods } from '../../../cluster/manifests/transform/in-scope.ts'
 import { isAutoModeGroup } from '../../../base/model/auto-mode.ts'
@@ -47,7 +48,7 @@ export function judgeConsented({ rules, faults }: Request, consent: Consent): Re
   const unallowed = faults.filter(
     (fault) => fault !== CUSTOM_FAULT && !consent.faults.includes(fault),
   )
-  const unsettled = faults.filter((fault) => rules.faults && !rules.faults.includes(fault))
+  const unsettled = faults.filter((fault) => rules.faults && !isAmong(rules.faults, fault))
   return [
     ...(strangers.length === 0
       ? []

@@ -87,9 +87,15 @@ test('what must end in an eviction or a repair is refused', () => {
 test('faults that evict at once are ruled out, and a drain only for a running database', () => {
   const ruledOut = (given: Given): string[] =>
     Object.keys(harmfulFaults({ ...outageFacts(given), volumes: [] }, FAULT_NAMES)).toSorted()
-  const always = ['out-of-service', 'reboot-instance', 'stop-instance', 'terminate-instance']
+  const always = [
+    'interrupt-instance',
+    'out-of-service',
+    'reboot-instance',
+    'stop-instance',
+    'terminate-instance',
+  ]
   expect(ruledOut({ pods })).toEqual(always)
-  expect(ruledOut({ pods, existing })).toEqual(['drain-zone', ...always])
+  expect(ruledOut({ pods, existing })).toEqual(['drain-node', 'drain-zone', ...always])
   expect(ruledOut({ pods, existing, consent: { evictions: 'shop' } })).toEqual([])
 })
 

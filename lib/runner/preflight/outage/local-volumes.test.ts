@@ -58,9 +58,9 @@ function ruledOut(given: Given): Record<string, string> {
 }
 const isSkipped = (given: Given): boolean => 'terminate-instance' in ruledOut(given)
 
-test("a neighbour's local volume rules out only the termination, and the reason says how to allow it", () => {
+test("a neighbour's local volume rules out only the terminations, and the reason says how to allow it", () => {
   const { 'terminate-instance': why = '', ...others } = ruledOut({})
-  expect(others).toEqual({})
+  expect(others).toEqual({ 'interrupt-instance': why })
   expect(firstSentence(why)).toMatch(/the volume orders-local .*"eraseDisksOf"/)
   const [, acceptedLosses = ''] = /(\S+) under "acceptedLosses"/.exec(why) ?? []
   expect(ruledOut({ consent: { acceptedLosses } })).toEqual({})

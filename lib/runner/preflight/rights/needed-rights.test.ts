@@ -73,7 +73,10 @@ describe('the rights in the roles', () => {
   test('with those of a migration are all that one uses, and it uses them', () => {
     const used = new Set([...calledRights(migration), ...rightsToMake(writtenObjects(migration))])
     const besides = [...used].filter((right) => !needed.has(right)).toSorted()
-    expect(besides).toEqual(textsOf(MIGRATION_RIGHTS).toSorted())
+    // The roles of earlier releases can't restore a volume, so a migration has that right itself.
+    expect([...besides, 'create /persistentvolumes'].toSorted()).toEqual(
+      textsOf(MIGRATION_RIGHTS).toSorted(),
+    )
   })
 })
 

@@ -72,6 +72,16 @@ export const OWN_EVICTIONS: NeededRight = {
   purpose: 'end a freeze or a partition while a webhook is away',
 }
 
+/** The roles of earlier releases lack it, and a run then skips the restore. */
+export const RESTORED_VOLUMES: NeededRight = {
+  ...core,
+  resource: 'persistentvolumes',
+  verbs: ['create'],
+  scope: 'cluster',
+  isOptional: true,
+  purpose: 'restore a volume from a snapshot',
+}
+
 /** The status that an autoscaler writes on a managed cluster, where its Deployment is hidden. */
 export const AUTOSCALER_STATUS = { namespace: 'kube-system', name: 'cluster-autoscaler-status' }
 
@@ -219,6 +229,7 @@ const ALWAYS: readonly NeededRight[] = [
   ),
   ...PASSED_ON,
   EVENTS_RIGHT,
+  RESTORED_VOLUMES,
   {
     ...optional,
     group: 'discovery.k8s.io',

@@ -1,8 +1,14 @@
 import { z } from 'zod'
-import { amountSchema, formerMsSchema, withOptions } from '../../../base/model/call-options.ts'
+import {
+  amountSchema,
+  formerMsSchema,
+  serverSchema,
+  withOptions,
+} from '../../../base/model/call-options.ts'
 import { secondFailureSchema, zoneTrialSchema } from '../../../base/model/zone-trial.ts'
 import type { DatabaseCommand } from '../../../base/model/driver.ts'
 import { PreflightError } from '../../../base/model/errors.ts'
+import type { Backup } from '../../../faults/backup.ts'
 import { loadDriver } from '../../../traffic/driver/load-driver.ts'
 import type { Clients } from '../clients/clients.ts'
 import type { DatabaseOptions } from '../clients/clients-options.ts'
@@ -26,6 +32,7 @@ import {
 import type { Row, Rows, Session } from '../queries/session.ts'
 import { printAs } from '../../worker/details/printed-form.ts'
 import { setupOf } from '../deployment/read-setup.ts'
+import { backUpVolume } from '../faults-fixture/volume-faults.ts'
 import { zoneLikeSchema, zoneListSchema } from '../zones.ts'
 import { scenarioClients } from '../clients/scenario-clients.ts'
 
@@ -53,6 +60,7 @@ export class AnyDatabaseFixture extends ZoneTestFixture {
       survive: [[zoneLikeSchema], SURVIVE_OPTIONS],
       movePrimaryTo: [[zoneListSchema], {}],
       ...PRIMARY_CALLS,
+      backUp: [[serverSchema], {}],
       pod: [1, {}],
       pods: [0, {}],
       setUp: [1, {}],
@@ -125,6 +133,11 @@ export class AnyDatabaseFixture extends ZoneTestFixture {
   /** The other pods of the manifests that have these labels, such as an application's. */
   async otherPods(labels: Readonly<Record<string, string>> = {}): Promise<PodAccess[]> {
     return otherPods(this.context, labels)
+  }
+
+  /** Makes a snapshot of a pod's volume for `faults.restoreVolume`, while the database writes to it. */
+  async backUp(pod: PodHandle): Promise<Backup> {
+    return backUpVolume(pod)
   }
 
   /** Runs one statement on a new connection, by default with the primary. Returns all its rows. */

@@ -1,6 +1,6 @@
 import { z } from 'zod'
 import { InconclusiveError, UnmetNeedError } from '../../../base/model/errors.ts'
-import type { Adoption } from '../deployment/adoption.ts'
+import type { Backup } from '../../../faults/backup.ts'
 import { awaitMembers } from '../deployment/await-members.ts'
 import { deleteClaims, deletePersistentVolumes, deleteStatefulSets } from './clean-up.ts'
 import type { ScenarioContext } from '../context.ts'
@@ -12,16 +12,15 @@ import { type PodHandle, podHandles } from '../pods/pod-handle.ts'
 import type { QueryOptions } from '../queries/choose-server.ts'
 import { connect, inSession } from '../queries/connect.ts'
 import type { Row, Rows, Session } from '../queries/session.ts'
-import { makePodsInParallel, remake } from '../deployment/remake.ts'
+import { makePodsInParallel } from '../deployment/remake.ts'
 import { scaleDeployment, type ScaleOptions } from '../deployment/scale.ts'
-import { type Backup, backUp, restoreVolume } from '../volumes/backup.ts'
+import { backUpVolume } from '../faults-fixture/volume-faults.ts'
 import { readVolumeSet, type VolumeSet } from '../volumes/volume-set.ts'
 import { VolumesExpectations } from '../volumes/volumes-expectations.ts'
 import { type Checked, withChecks } from '../checks.ts'
 import { objectWith, serverSchema, withOptions } from '../../../base/model/call-options.ts'
 import { printAs } from '../../worker/details/printed-form.ts'
 import { setupOf } from '../deployment/read-setup.ts'
-import { resolveZone, type ZoneLike, zoneLikeSchema } from '../zones.ts'
 import { ClientsFixture } from '../clients/clients-fixture.ts'
 import { LOAD_OPTIONS, type LoadParams } from '../clients/clients-options.ts'
 
@@ -41,10 +40,6 @@ export abstract class DatabaseFixture<
     withOptions(this, {
       deleteAtOnce: [[z.array(serverSchema)], {}],
       backUp: [[serverSchema], {}],
-      restore: [
-        [serverSchema, objectWith('snapshot', 'the result of backUp()'), zoneLikeSchema],
-        {},
-      ],
       deletePersistentVolumes: [[volumes], {}],
       deleteStatefulSet: [0, { graceSeconds: z.int().positive().optional() }],
       deleteClaims: [[volumes], {}],
@@ -141,26 +136,9 @@ export abstract class DatabaseFixture<
     await makePodsInParallel(this.context)
   }
 
-  /**
-   * Makes a snapshot of a pod's volume, while the database writes to it.
-   *
-   * @internal
-   */
+  /** Makes a snapshot of a pod's volume for `faults.restoreVolume`, while the database writes to it. */
   async backUp(pod: PodHandle): Promise<Backup> {
-    return backUp(pod)
-  }
-
-  /**
-   * Gives up a lost pod's volume. The pod then starts in another zone, on a volume made from the
-   * backup.
-   *
-   * @internal
-   */
-  async restore(pod: PodHandle, backup: Backup, zone: ZoneLike): Promise<void> {
-    const { context, deployment } = pod
-    const name = resolveZone(zone, context.run.target)
-    const asBefore: Adoption['change'] = (objects) => objects
-    await remake(context, deployment, asBefore, () => restoreVolume(pod, backup, name))
+    return backUpVolume(pod)
   }
 
   /** Deletes pods all at once and waits until each is gone. */

@@ -6,7 +6,7 @@ import { conclude, Expectations, type Findings } from '../checks.ts'
 import type { DatabaseContext } from '../deployment/database-context.ts'
 import type { PodHandle } from '../pods/pod-handle.ts'
 
-/** Checks of `faults.drainZone(zone)`. */
+/** Checks of `faults.drainZone(zone)` and `faults.drainNode(pod)`. */
 export class DrainExpectations extends Expectations {
   readonly #drain: ActiveFault<DrainPlan, Drained>
   /** What both checks rest on: the answers to the evictions, which the drain has recorded. */
@@ -35,9 +35,9 @@ export class DrainExpectations extends Expectations {
       wrong: effect.evicted.some(({ uid }) => uid === pod.placement.uid)
         ? []
         : [
-            `Pod ${pod.name} was not evicted from zone ${plan.zone}: ${refusal?.said ?? 'nobody asked'}`,
+            `Pod ${pod.name} was not evicted from ${plan.place}: ${refusal?.said ?? 'nobody asked'}`,
           ],
-      summary: `Pod ${pod.name} was evicted from zone ${plan.zone}.`,
+      summary: `Pod ${pod.name} was evicted from ${plan.place}.`,
       hint: 'Which PodDisruptionBudget covers it?',
     })
   }

@@ -1,9 +1,11 @@
 import type { ActiveFault } from '../../../faults/active-fault.ts'
+import type { Backup } from '../../../faults/backup.ts'
 import type { ProcessParams } from '../../../faults/container-process.ts'
 import type { Fault, FaultPlan } from '../../../faults/fault.ts'
 import { frozenZone } from '../../../faults/frozen-nodes.ts'
 import { FAULTS } from '../../../faults/index.ts'
 import type { InstanceParams } from '../../../faults/instance-plan.ts'
+import { interruptedNode, interruptInstance } from '../../../faults/interrupt-instance.ts'
 import { isolatedZone } from '../../../faults/isolated-nodes.ts'
 import type { LinksPlan } from '../../../faults/lossy-links.ts'
 import type { CutOffPlan } from '../../../faults/lost-zone.ts'
@@ -31,9 +33,11 @@ import {
   zoneToHit,
   subjectOf,
 } from '../faults/fault-zones.ts'
+import { InterruptionExpectations } from './interruption-expectations.ts'
 import { refuseUnable } from './refuse-unable.ts'
 import type { InjectOptions } from './with-own-changes.ts'
 import type { PodHandle } from '../pods/pod-handle.ts'
+import { destroyVolume, restoreFrom } from './volume-faults.ts'
 import { type ZoneLike, zoneNameOf } from '../zones.ts'
 import { givenMs } from '../../../base/model/call-options.ts'
 
@@ -92,6 +96,21 @@ export class FaultsFixture implements Record<FaultMethod, unknown> {
   }
 
   /**
+   * Gives a pod's node notice, as a Spot instance gets: it drains the node, and terminates it two minutes later. If a
+   * pod is still there, the node loses its power. `effect.stillRunning` has such pods, and `effect.stopped` the
+   * others. `outOfService` is as for `terminateInstance`.
+   */
+  async interruptInstance(pod: PodHandle, options: FaultOptions<'interrupt-instance'> = {}) {
+    const context = this.#context
+    const fault = usesAutoMode(context.run.target.scope) ? interruptedNode : interruptInstance
+    const notice = await causeFault(context, fault, subjectOf(pod), async (snapshot) => {
+      await pod.watch()
+      return { ...(await instancesOf(seenIn(snapshot, context), fault.name, pod)), ...options }
+    })
+    return Object.assign(notice, { checks: new InterruptionExpectations(context, notice.effect) })
+  }
+
+  /**
    * Reboots the instances of a zone, or the instance of a pod. `heal()` waits until all is back.
    */
   rebootInstance(place: ZoneLike | PodHandle) {
@@ -104,6 +123,19 @@ export class FaultsFixture implements Record<FaultMethod, unknown> {
     return causeFault(this.#context, FAULTS['detach-volume'], subjectOf(pod), () =>
       Promise.resolve({ pod: pod.name, force, ...(claim === undefined ? {} : { claim }) }),
     )
+  }
+
+  /** Destroys a pod's volumes, and its server with them. The pod returns with empty ones, and `heal()` waits for that. */
+  loseVolume(pod: PodHandle) {
+    return destroyVolume(pod)
+  }
+
+  /**
+   * Gives up a pod's volume, and starts the pod in a zone on a copy of the result of `database.backUp(pod)`. Its own
+   * zone may be down. The pod must be a StatefulSet's, with one EBS volume. `heal()` waits until it is Ready.
+   */
+  restoreVolume(pod: PodHandle, backup: Backup, zone: ZoneLike) {
+    return restoreFrom(pod, backup, zone)
   }
 
   /** Stops the reads and writes of a pod's volume. They wait until `heal()`. */
@@ -236,6 +268,21 @@ export class FaultsFixture implements Record<FaultMethod, unknown> {
         ...(giveUpMs !== undefined && { giveUpMs }),
       }),
     )
+    return Object.assign(drain, { checks: new DrainExpectations(context, drain) })
+  }
+
+  /** Does the same to the node of a pod. The pod moves if another node suits it and its volume. */
+  async drainNode(pod: PodHandle, { timeoutSeconds }: FaultOptions<'drain-node'> = {}) {
+    const context = this.#context
+    const fault = FAULTS['drain-node']
+    const drain = await causeFault(context, fault, subjectOf(pod), async (snapshot) => {
+      await pod.watch()
+      return {
+        ...(await instancesOf(seenIn(snapshot, context), fault.name, pod)),
+        name: pod.zone,
+        ...(timeoutSeconds !== undefined && { giveUpMs: timeoutSeconds * 1000 }),
+      }
+    })
     return Object.assign(drain, { checks: new DrainExpectations(context, drain) })
   }
 

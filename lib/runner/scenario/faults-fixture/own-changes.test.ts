@@ -108,7 +108,7 @@ test('only the lab runs a scenario with a delay', () => {
     title: 'c',
     options: { tags: [], faults: ['zone-delay'] },
   } as const
-  const lab = { kind: 'lab', capabilities: [], zones: [] } as const
+  const lab = { kind: 'lab', capabilities: ['outage'], zones: [] } as const
   expect(unmetNeeds(info, lab)).toEqual([])
   expect(unmetNeeds(info, { ...lab, kind: 'eks' })).toEqual([
     expect.stringContaining('only the lab'),

@@ -7,9 +7,9 @@ import type { DatabaseContext } from '../deployment/database-context.ts'
 /** @throws UnmetNeedError if the target can't cause the fault, whatever the scenario has declared */
 export async function refuseUnable(
   { run: { cluster, target }, control: { info } }: DatabaseContext,
-  { name, needs, needsRootPods }: Pick<AnyFault, 'name' | 'needs' | 'needsRootPods'>,
+  { name, needsRootPods }: Pick<AnyFault, 'name' | 'needsRootPods'>,
 ): Promise<void> {
-  const options = { tags: [], faults: [name], needs: { capabilities: needs } }
+  const options = { tags: [], faults: [name] }
   const unmet = unmetNeeds({ ...info, options }, target)
   if (unmet.length > 0) throw new UnmetNeedError(`needs ${unmet.join(', and ')}`)
   const why = needsRootPods && (await whyNoRootPods(cluster, target.namespace, target))

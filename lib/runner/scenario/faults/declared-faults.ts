@@ -1,6 +1,6 @@
 import type { FaultName } from '../../../base/model/scenario.ts'
-import { CUSTOM_FAULT } from '../../../base/model/custom-fault.ts'
 import { PreflightError } from '../../../base/model/errors.ts'
+import { undeclaredAmong } from '../../../base/wording/undeclared-faults.ts'
 import type { DatabaseContext } from '../deployment/database-context.ts'
 
 /**
@@ -15,11 +15,6 @@ export function refuseUndeclared(
   fault: FaultName,
   why = '',
 ): void {
-  const { faults = [] } = control.info.options
-  if (faults.includes(fault)) return
-  throw new PreflightError(`${why}The scenario injects ${fault}, but doesn't declare it.`, {
-    hint: faults.includes(CUSTOM_FAULT)
-      ? `Add '${fault}' to its faults.`
-      : `Write faults: [${[...faults, fault].map((name) => `'${name}'`).join(', ')}] beside its tags.`,
-  })
+  const missing = undeclaredAmong([fault], control.info.options.faults ?? [])
+  if (missing) throw new PreflightError(`${why}The scenario ${missing.text}`, missing)
 }

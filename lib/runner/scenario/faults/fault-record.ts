@@ -63,8 +63,6 @@ export class FaultRecord {
   seen: Seen | undefined
   /** Who has begun its heal. */
   healer: Healer | undefined
-  /** Set if it has ended with a pod that the scenario has deleted. */
-  hasLostItsPod = false
   /** Set by `underLoad`. */
   holding: Holding | undefined
   /** Set when its servers are free to return, if clients run then. */
@@ -95,7 +93,7 @@ export class FaultRecord {
 
   /** Whether it lasts longer if its heal comes later. */
   get canBeHeld(): boolean {
-    return lastsUntilHealed(this.name) && !this.hasLostItsPod
+    return lastsUntilHealed(this.name)
   }
 
   /** A fault acts until its heal begins, and a deletion until its pod is Ready again. */

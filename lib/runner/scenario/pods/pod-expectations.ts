@@ -1,10 +1,7 @@
 import { z } from 'zod'
 import { LeftoverError } from '../../../base/model/errors.ts'
-import {
-  readPlacement,
-  readVolume,
-  type VolumePlacement,
-} from '../../../cluster/probes/placement.ts'
+import { readVolume, type VolumePlacement } from '../../../cluster/kube/claimed-volume.ts'
+import { readPlacement } from '../../../cluster/probes/placement.ts'
 import { conclude, Expectations } from '../checks.ts'
 import { concludePrediction, settlePredictions } from './prediction.ts'
 import type { ScenarioPod } from './scenario-pod.ts'

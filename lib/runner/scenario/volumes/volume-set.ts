@@ -1,6 +1,6 @@
 import { connectEc2 } from '../../../cluster/aws/ec2.ts'
 import { isClaimNameOf } from '../../../cluster/manifests/workload/claim-selector.ts'
-import { readVolume } from '../../../cluster/probes/placement.ts'
+import { readVolume } from '../../../cluster/kube/claimed-volume.ts'
 import type { DatabaseContext } from '../deployment/database-context.ts'
 import type { Deployment } from '../deployment/deployment.ts'
 

@@ -4,7 +4,8 @@ import type { ZoneTrial } from '../../../base/model/zone-trial.ts'
 import { evaluateTrial } from '../../../verdict/trial/evaluate-trial.ts'
 import type { TrialPlan } from '../../../verdict/trial/record.ts'
 import { runTrial, type SecondFailure } from './run-trial.ts'
-import { notReplaced, whyNotEmptied } from './second-failure.ts'
+import { whyNotEmptied } from '../../../faults/discard-claims.ts'
+import { notReplaced } from './second-failure.ts'
 import { type Model, modelWorld, recordOf } from './testing/model-world.ts'
 
 const PLAN: TrialPlan = {

@@ -5,6 +5,7 @@ import { pollOrLast, until, WaitTimeoutError } from '../../../base/std/poll.ts'
 import { orAbsent } from '../../../cluster/kube/client/cluster.ts'
 import { claimsOf, isPodReady } from '../../../cluster/kube/pod-state.ts'
 import { deletePod } from '../../../faults/delete-pod.ts'
+import { whyNotEmptied } from '../../../faults/discard-claims.ts'
 import type { StuckPod, TrialPlan } from '../../../verdict/trial/record.ts'
 import type { ScenarioContext } from '../context.ts'
 import { describePod } from '../deployment/describe-pod.ts'
@@ -49,21 +50,6 @@ export async function prepareSecondFailure(site: Site): Promise<() => Promise<Se
   const [obstacle] = pods.flatMap((pod) => whyNotEmptied(pod) ?? [])
   if (obstacle) throw new UnmetNeedError(`needs disks that it can replace, but ${obstacle}`)
   return () => emptyDisks(site, pods)
-}
-
-/** Why the deletion of a pod and its claims would not give it empty disks, if it wouldn't. */
-export function whyNotEmptied(pod: V1Pod): string | undefined {
-  const { volumes = [], containers = [] } = pod.spec ?? {}
-  const written = containers.flatMap(({ volumeMounts = [] }) =>
-    volumeMounts.flatMap(({ name, readOnly }) => (readOnly ? [] : name)),
-  )
-  if (volumes.some(({ name, hostPath, nfs }) => (hostPath ?? nfs) && written.includes(name))) {
-    return `${nameOf(pod)} writes to a volume that has no claim`
-  }
-  const single = volumes
-    .flatMap(({ persistentVolumeClaim }) => persistentVolumeClaim?.claimName ?? [])
-    .find((claim) => !claim.includes(nameOf(pod)))
-  return single && `nothing would create the claim ${single} again`
 }
 
 async function restart(site: Site, server: string): Promise<SecondFailure> {

@@ -20,7 +20,7 @@ for (const [key, body] of Object.entries(FAULT_BODIES)) {
     async ({ database, faults, expect }) => {
       const primary = await database.primary()
       const [replica, other] = (await database.pods()).filter((pod) => pod.name !== primary.name)
-      const clients = await database.underLoad(() => body(faults, replica!, other!), {
+      const clients = await database.underLoad(() => body(faults, replica!, other!, database), {
         downUntilHeal: MAY_STOP_IT.has(name),
       })
       await expect(clients).toHaveLostNothing()

@@ -10,11 +10,17 @@ export const drowsy = defineFault({
   heal: (pod) => setHz(pod, '10'),
 })
 
-type Body = (faults: ScenarioFixtures['faults'], replica: Pod, other: Pod) => Promise<unknown>
+type Body = (
+  faults: ScenarioFixtures['faults'],
+  replica: Pod,
+  other: Pod,
+  database: ScenarioFixtures['database'],
+) => Promise<unknown>
 
 export const FAULT_BODIES: Readonly<Record<string, Body>> = {
   'cordon-zone': (faults, pod) => faults.cordonZone(pod.zone),
   'drain-zone': (faults, pod) => faults.drainZone(pod.zone),
+  'drain-node': (faults, pod) => faults.drainNode(pod),
   'delete-pod': (_faults, pod) => pod.delete(),
   'kill-process': (faults, pod) => faults.killProcess(pod),
   'pause-process': (faults, pod) => faults.pauseProcess(pod),
@@ -25,8 +31,12 @@ export const FAULT_BODIES: Readonly<Record<string, Body>> = {
     await faults.outOfService(pod),
   ],
   'terminate-instance': (faults, pod) => faults.terminateInstance(pod, { outOfService: true }),
+  'interrupt-instance': (faults, pod) => faults.interruptInstance(pod),
   'reboot-instance': (faults, pod) => faults.rebootInstance(pod),
   'detach-volume': (faults, pod) => faults.detachVolume(pod, { force: true }),
+  'lose-volume': (faults, pod) => faults.loseVolume(pod),
+  'restore-volume': async (faults, pod, _other, database) =>
+    faults.restoreVolume(pod, await database.backUp(pod), pod.zone),
   'stall-volume': (faults, pod) => faults.stallVolume(pod),
   'slow-volume': (faults, pod) => faults.slowVolume(pod),
   'zone-outage': (faults, pod) => faults.zoneOutage(pod.zone),
