@@ -1,4 +1,5 @@
 import type { V1Pod } from '@kubernetes/client-node'
+import { UnmetNeedError } from '../base/model/errors.ts'
 import { until } from '../base/std/poll.ts'
 import { orAbsent } from '../cluster/kube/client/cluster.ts'
 import { claimsOf } from '../cluster/kube/pod-state.ts'
@@ -35,6 +36,35 @@ export function readVolumesOf(
   pod: V1Pod,
 ): Promise<VolumePlacement[]> {
   return Promise.all(claimsOf(pod).map((claim) => readVolume(cluster, namespace, claim)))
+}
+
+/**
+ * The same, for a fault that deletes the claims. Each must be one that the pod's owner has made and makes again. Any
+ * other may have been in the namespace before the run.
+ *
+ * @throws UnmetNeedError
+ */
+export async function readOwnVolumes(
+  view: Pick<FaultView, 'cluster' | 'namespace'>,
+  pod: V1Pod,
+): Promise<VolumePlacement[]> {
+  const { cluster, namespace } = view
+  const { name: own = '', ownerReferences = [] } = pod.metadata ?? {}
+  const owner = ownerReferences.find(({ controller }) => controller)
+  const set =
+    owner?.kind === 'StatefulSet'
+      ? await orAbsent(cluster.apps.readNamespacedStatefulSet({ namespace, name: owner.name }))
+      : undefined
+  const templates = set?.spec?.volumeClaimTemplates ?? []
+  for (const name of claimsOf(pod)) {
+    if (templates.some(({ metadata }) => name === `${metadata?.name}-${own}`)) continue
+    const claim = await orAbsent(
+      cluster.core.readNamespacedPersistentVolumeClaim({ namespace, name }),
+    )
+    if (claim?.metadata?.ownerReferences?.some(({ uid }) => uid === owner?.uid)) continue
+    throw new UnmetNeedError(`needs claims that the owner of ${own} makes, and ${name} is none`)
+  }
+  return readVolumesOf(view, pod)
 }
 
 /** Deletes the claims, and then the pod that keeps them from going. The pod's owner makes both again. */

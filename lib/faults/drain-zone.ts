@@ -143,13 +143,14 @@ export async function planDrain(
   }
 }
 
-/** Asks for the eviction of the plan's pods, all at once. */
+/** Asks for the eviction of the plan's pods, all at once, until the plan's time is up or `over` is aborted. */
 export async function evictAll(
   context: FaultContext,
   { pods, giveUpMs }: DrainPlan,
+  over?: AbortSignal,
 ): Promise<Omit<Drained, 'changes'>> {
   const outcomes = await Promise.all(
-    pods.map(async (pod) => ({ pod, ...(await evict(context, pod, giveUpMs)) })),
+    pods.map(async (pod) => ({ pod, ...(await evict(context, pod, giveUpMs, over)) })),
   )
   return {
     evicted: outcomes.flatMap(({ pod, evicted }) => (evicted ? [pod] : [])),
@@ -170,6 +171,7 @@ async function evict(
   context: FaultContext,
   { name, uid, node }: PodToEvict,
   giveUpMs: number,
+  over: AbortSignal | undefined,
 ): Promise<{ evicted: boolean; times: number; said: string | undefined }> {
   const { cluster } = context
   const { namespace } = podSetOf(context)
@@ -187,6 +189,7 @@ async function evict(
             intervalMs: 1000,
           },
           async () => {
+            if (over?.aborted) return { done: true, value: false }
             try {
               await orAbsent(
                 cluster.core.createNamespacedPodEviction({

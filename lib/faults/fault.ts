@@ -30,6 +30,8 @@ export interface FaultContext extends PodRules {
   readonly timerMs?: () => number | undefined
   /** Awaited between the preparations and the first change. It throws if the fault isn't safe any more. */
   readonly confirm?: () => Promise<void>
+  /** Why a slow injection must go no further: a guard has ended the fault, or the run has stopped. */
+  readonly whyEnded?: () => string | undefined
   /** Absent if the target has no AWS access. */
   readonly aws: Aws | undefined
   /** Absent if launches can't be made to fail. */

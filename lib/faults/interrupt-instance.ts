@@ -68,12 +68,14 @@ function interruptionBy(termination: typeof terminateInstance): InterruptionFaul
     inject: async (context, plan) => {
       const { drain } = plan
       const cordon = { changes: await cordonNodes(context, drain.nodes) }
+      const over = new AbortController()
       const [{ refused }, stopped] = await Promise.all([
-        evictAll(context, drain),
-        watchNotice(context, plan, cordon),
+        evictAll(context, drain, over.signal),
+        watchNotice(context, plan, cordon).finally(() => over.abort()),
       ])
       // The guards have judged the cluster of two minutes ago.
       await context.confirm?.()
+      await refuseEnded(context, drain, cordon)
       const stillRunning = drain.pods
         .map(({ name }) => name)
         .filter((name) => !stopped.some(({ pod }) => pod === name))
@@ -93,7 +95,7 @@ function interruptionBy(termination: typeof terminateInstance): InterruptionFaul
 /**
  * Waits until the notice has run out, and notes when each pod was first seen to be gone.
  *
- * @throws InconclusiveError if the node is opened meanwhile. Whoever does that wants the fault to end.
+ * @throws InconclusiveError if the fault is ended meanwhile
  */
 async function watchNotice(
   context: FaultContext,
@@ -109,13 +111,21 @@ async function watchNotice(
       const afterMs = Math.round(performance.now() - beganMs)
       for (const { name, uid } of drain.pods)
         if (!present.includes(uid)) stopped.getOrInsert(name, afterMs)
-      const opened = await openedEarly(context, drain, cordon)
-      if (opened !== undefined)
-        throw new InconclusiveError(`${opened} So its instance was not terminated.`)
+      await refuseEnded(context, drain, cordon)
       return afterMs >= NOTICE_MS || `${formatDuration(NOTICE_MS - afterMs)} are left`
     },
   )
   return [...stopped].map(([pod, afterMs]) => ({ pod, afterMs }))
+}
+
+/** Whoever uncordons the node wants the fault to end, as a guard does. */
+async function refuseEnded(
+  context: FaultContext,
+  drain: DrainPlan,
+  cordon: TerminationEffect,
+): Promise<void> {
+  const why = (await openedEarly(context, drain, cordon)) ?? context.whyEnded?.()
+  if (why !== undefined) throw new InconclusiveError(`${why} So the instance was not terminated.`)
 }
 
 /** Says which pods had stopped in time, and what kept the others. */

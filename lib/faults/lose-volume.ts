@@ -1,15 +1,16 @@
 import { UnmetNeedError } from '../base/model/errors.ts'
 import { listOf } from '../base/std/list-of.ts'
+import { PROVISIONED_BY } from '../cluster/kube/volume-source.ts'
 import { planProcess, type ProcessParams, type ProcessPlan } from './container-process.ts'
 import {
   awaitVolumesGone,
   discardClaims,
   type PodWithVolumes,
-  readVolumesOf,
+  readOwnVolumes,
   whyNotEmptied,
 } from './discard-claims.ts'
 import { cannotEndEarly } from './ended-early.ts'
-import type { Fault, FaultEffect } from './fault.ts'
+import type { Fault, FaultEffect, FaultView } from './fault.ts'
 import { type KeptPod, keptPods, keptPodsBack } from './kept-pods.ts'
 import { pauseProcess } from './pause-process.ts'
 
@@ -46,8 +47,11 @@ export const loseVolume: Fault<ProcessParams, VolumeLossPlan, VolumeLoss> = {
     const plan = await planProcess(view, 'Pause', params)
     const { namespace, pod: name } = plan
     const pod = await view.cluster.core.readNamespacedPod({ namespace, name })
-    const volumes = await readVolumesOf(view, pod)
-    const why = volumes.length === 0 ? `${name} has no claim` : whyNotEmptied(pod)
+    const volumes = await readOwnVolumes(view, pod)
+    const why =
+      volumes.length === 0
+        ? `${name} has no claim`
+        : (whyNotEmptied(pod) ?? (await whyNoNewVolume(view, volumes)))
     if (why !== undefined) throw new UnmetNeedError(`needs disks that it can replace, but ${why}`)
     const ids = listOf(volumes.map(({ claim, volumeId = claim }) => volumeId))
     const text = `Destroy ${ids} of pod ${name}, and the server with it.`
@@ -67,4 +71,16 @@ export const loseVolume: Fault<ProcessParams, VolumeLossPlan, VolumeLoss> = {
   },
   endedEarly: cannotEndEarly,
   recovered: (context, { kept }) => keptPodsBack(context, kept),
+}
+
+async function whyNoNewVolume(
+  { cluster }: FaultView,
+  volumes: PodWithVolumes['volumes'],
+): Promise<string | undefined> {
+  for (const { volume: name = '' } of volumes) {
+    const { metadata } = await cluster.core.readPersistentVolume({ name })
+    if (!metadata?.annotations?.[PROVISIONED_BY])
+      return `no provisioner has made the volume ${name}`
+  }
+  return undefined
 }

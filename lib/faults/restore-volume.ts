@@ -7,11 +7,16 @@ import { volumeFrom } from '../cluster/aws/copies.ts'
 import { orAbsent } from '../cluster/kube/client/cluster.ts'
 import { isNodeReady, readNodes } from '../cluster/kube/node-state.ts'
 import { ZONE_LABEL } from '../cluster/kube/volume-affinity.ts'
-import { EBS_DRIVER } from '../cluster/kube/volume-source.ts'
+import { EBS_DRIVER, PROVISIONED_BY } from '../cluster/kube/volume-source.ts'
 import { readVolume } from '../cluster/kube/claimed-volume.ts'
 import type { Backup } from './backup.ts'
 import { deletePod } from './delete-pod.ts'
-import { discardClaims, type PodWithVolumes, readVolumesOf } from './discard-claims.ts'
+import {
+  discardClaims,
+  type PodWithVolumes,
+  readOwnVolumes,
+  readVolumesOf,
+} from './discard-claims.ts'
 import { cannotEndEarly } from './ended-early.ts'
 import type { Fault, FaultContext, FaultEffect, FaultPlan } from './fault.ts'
 import { type KeptPod, keptPodsBack } from './kept-pods.ts'
@@ -61,7 +66,7 @@ export const restoreVolume: Fault<RestoreWish, RestorePlan, Restored> = {
     const pod = await view.cluster.core.readNamespacedPod({ namespace: view.namespace, name })
     if (!pod.metadata?.ownerReferences?.some(({ kind }) => kind === 'StatefulSet'))
       throw new UnmetNeedError(`needs a pod of a StatefulSet, and ${name} is none`)
-    const [{ claim } = {}, ...others] = await readVolumesOf(view, pod)
+    const [{ claim } = {}, ...others] = await readOwnVolumes(view, pod)
     if (claim === undefined || others.length > 0)
       throw new UnmetNeedError(`needs a pod with one volume, which ${name} is not`)
     const text = `Replace the volume of pod ${name} by a copy of ${backup.snapshot.SnapshotId} in ${zone}.`
@@ -104,9 +109,15 @@ async function reserveCopy(context: FaultContext, plan: RestorePlan): Promise<st
   )
   const { csi, awsElasticBlockStore, ...spec } = original.spec ?? {}
   const { fsType = 'ext4' } = csi ?? awsElasticBlockStore ?? {}
+  const provisioner = original.metadata?.annotations?.[PROVISIONED_BY]
   const matchExpressions = [{ key: ZONE_LABEL, operator: 'In', values: [zone] }]
   const body: V1PersistentVolume = {
-    metadata: { name: own, labels },
+    // The copy can be lost as the original can, if a provisioner would replace that.
+    metadata: {
+      name: own,
+      labels,
+      annotations: provisioner ? { [PROVISIONED_BY]: provisioner } : {},
+    },
     spec: {
       ...spec,
       csi: { driver: EBS_DRIVER, volumeHandle, fsType },

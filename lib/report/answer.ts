@@ -5,7 +5,7 @@ import {
   TRIAL_FAULTS,
   type ZoneTrial,
   lostFirst,
-  secondFailureText,
+  besidesText,
   trialName,
 } from '../base/model/zone-trial.ts'
 import type { FaultNumbers } from '../base/model/fault-numbers.ts'
@@ -192,10 +192,7 @@ export function backgroundText({ background }: AnswerView): string {
 function rowsOf(trial: ZoneTrial, isNamed: boolean): AnswerView['rows'] {
   const { zone, fault, darkMs, application } = trial
   const towards = trial.towards === undefined ? '' : ` to ${trial.towards}`
-  const first = [
-    zone,
-    `${TRIAL_FAULTS[fault]}${towards}${secondFailureText(trial)}, ${seconds(darkMs)}`,
-  ]
+  const first = [zone, `${TRIAL_FAULTS[fault]}${towards}${besidesText(trial)}, ${seconds(darkMs)}`]
   if (!application) return [rowOf(isNamed ? [...first, 'database'] : first, trial)]
   return [
     rowOf([...first, 'database'], { ...trial, survived: application.databaseSurvived }),

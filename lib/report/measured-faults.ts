@@ -26,6 +26,8 @@ export interface MeasuredFault {
   readonly application?: ClientFigures | undefined
   readonly headroom: Headroom | undefined
   readonly catchUp: CatchUp | undefined
+  /** Set if another trial has the figures of the return. */
+  readonly isReturnKnown?: true | undefined
   /** From the injection until the pods and nodes were back. */
   readonly backAfterMs?: number | undefined
   readonly notRejoined?: string | undefined
@@ -50,6 +52,7 @@ export function measuredFaults(result: ScenarioResult): MeasuredFault[] {
       application: trial.application && clientFigures(trial.application),
       headroom: trial.load?.headroom ?? numbers.find(({ load }) => load?.headroom)?.load?.headroom,
       catchUp: trial.catchUp,
+      isReturnKnown: trial.isReturnKnown,
       notRejoined: trial.notRejoined,
     },
   ]

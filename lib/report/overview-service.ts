@@ -94,7 +94,7 @@ export function safeAgainLines(faults: readonly MeasuredFault[]): Line[] {
   return [
     ...unhealthy,
     slowest.state === 'unknown' ? notMeasured(text) : { text },
-    ...gapLines(faults.filter(({ catchUp }) => !catchUp)),
+    ...gapLines(faults.filter(({ catchUp, isReturnKnown }) => !catchUp && !isReturnKnown)),
   ]
 }
 

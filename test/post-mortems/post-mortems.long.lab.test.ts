@@ -26,7 +26,7 @@ afterAll(() => bench[Symbol.asyncDispose]())
 async function run(file: string) {
   const { stdout, stderr } = await bench.zonefall('run', file, ...on)
   console.log(stdout, stderr)
-  const text = await readFile(join(bench.dir, 'reports/latest/summary.json'), 'utf8')
+  const text = await readFile(join(bench.dir, 'reports/latest/report.json'), 'utf8')
   const { results, leaks, undoErrors }: RunSummary = JSON.parse(text)
   expect([...leaks, ...undoErrors]).toEqual([])
   return Object.fromEntries(results.map((one) => [one.id, one.reason ?? one.outcome]))

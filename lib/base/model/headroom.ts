@@ -9,7 +9,9 @@ export const LONGEST_FAULT_MS = 17 * 60_000
 
 /** Whether a fault keeps servers away for as long as a search needs. */
 export function canSearchDuring(fault: FaultName): boolean {
-  return lastsUntilHealed(fault) && ['zone', 'nodes'].includes(declarationOf(fault).breaks)
+  const { breaks, sparesClients } = declarationOf(fault)
+  // A drained pod may move, and serve again.
+  return lastsUntilHealed(fault) && ['zone', 'nodes'].includes(breaks) && !sparesClients
 }
 
 /** One rate that a search has tried. Rates are the operations a second of all zones together. */

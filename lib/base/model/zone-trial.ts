@@ -97,13 +97,19 @@ export const secondFailureSchema = z.enum(['restart', 'empty-disks'])
 const SECOND_FAILURES = { restart: 'a restart', 'empty-disks': 'empty disks' } as const
 
 /** ` with a restart`, or nothing for a trial with one fault. */
-export function secondFailureText({ secondFailure }: Pick<ZoneTrial, 'secondFailure'>): string {
+export function besidesText({
+  secondFailure,
+  isReturnKnown,
+}: Pick<ZoneTrial, 'secondFailure' | 'isReturnKnown'>): string {
+  if (isReturnKnown) return ' with a search for headroom'
   return secondFailure ? ` with ${SECOND_FAILURES[secondFailure]}` : ''
 }
 
 /** Whether the zone was lost, and nothing else happened. Only such trials count for a "survives". */
-export function isPlainLoss(trial: Pick<ZoneTrial, 'fault' | 'secondFailure'>): boolean {
-  return !isSickZone(trial) && trial.secondFailure === undefined
+export function isPlainLoss(
+  trial: Pick<ZoneTrial, 'fault' | 'secondFailure' | 'isReturnKnown'>,
+): boolean {
+  return !isSickZone(trial) && trial.secondFailure === undefined && !trial.isReturnKnown
 }
 
 /** `lostMs` is the time from the oldest lost write to the fault, or to the last lost write. */
@@ -143,6 +149,8 @@ export const zoneTrialSchema = z.object({
   nodes: z.array(z.string()).readonly().exactOptional(),
   /** Set if the zone was dark until its pods were evicted and all liveness probes could act. */
   isLong: z.literal(true).exactOptional(),
+  /** Set for the search for headroom after another outage of its zone. It did not judge the service after its heal. */
+  isReturnKnown: z.literal(true).exactOptional(),
   restarts: z.array(restartSchema).readonly().exactOptional(),
   displaced: z.array(displacementSchema).readonly().exactOptional(),
   /** The one that would be full first. Only the volumes of a running database are watched. */
@@ -215,10 +223,10 @@ export function lostFirst(rows: readonly ZoneTrial[]): ZoneTrial[] {
 
 /** `Outage of us-east-1a` */
 export function trialName(
-  trial: Pick<ZoneTrial, 'fault' | 'zone' | 'towards' | 'secondFailure'>,
+  trial: Pick<ZoneTrial, 'fault' | 'zone' | 'towards' | 'secondFailure' | 'isReturnKnown'>,
 ): string {
   const { fault, zone, towards } = trial
   const name = TRIAL_FAULTS[fault].replace(/^./, (letter) => letter.toUpperCase())
   if (towards !== undefined) return `${name} between ${zone} and ${towards}`
-  return `${name} ${isSickZone(trial) ? 'in' : 'of'} ${zone}${secondFailureText(trial)}`
+  return `${name} ${isSickZone(trial) ? 'in' : 'of'} ${zone}${besidesText(trial)}`
 }

@@ -6,6 +6,9 @@ export const EBS_DRIVER = 'ebs.csi.aws.com'
 /** The driver that belongs to EKS Auto Mode. */
 export const AUTO_MODE_DRIVER = 'ebs.csi.eks.amazonaws.com'
 
+/** The annotation on volumes that a provisioner made. Volumes that a person created don't have it. */
+export const PROVISIONED_BY = 'pv.kubernetes.io/provisioned-by'
+
 /** The id of the disk behind a volume. The in-tree form may be `aws://us-east-1a/vol-…`. */
 export function volumeIdOf(volume: V1PersistentVolume | undefined): string | undefined {
   const { csi, awsElasticBlockStore } = volume?.spec ?? {}

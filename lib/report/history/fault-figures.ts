@@ -25,7 +25,7 @@ export function trialFigures(
 ): FaultFigures {
   const place = trial.primary === undefined ? 'a zone' : "the primary's zone"
   const [fault, isLong] = [
-    trial.secondFailure ?? trial.fault.replace('zone-', ''),
+    trial.isReturnKnown ? 'search' : (trial.secondFailure ?? trial.fault.replace('zone-', '')),
     'isLong' in trial,
   ]
   const kind = `${isLong ? 'long ' : ''}${fault} of ${place}`

@@ -1,16 +1,11 @@
 import type { V1PersistentVolume, V1PersistentVolumeClaim } from '@kubernetes/client-node'
 import { isClaimNameOf } from '../../cluster/manifests/workload/claim-selector.ts'
 import { orAbsent, type Cluster } from '../../cluster/kube/client/cluster.ts'
-import { volumeIdOf } from '../../cluster/kube/volume-source.ts'
+import { PROVISIONED_BY, volumeIdOf } from '../../cluster/kube/volume-source.ts'
 import type { UndoOf } from '../../base/model/journal.ts'
 import { isOperatorPod } from '../../base/model/operator-label.ts'
 import { deleteLeftovers } from './leftovers.ts'
 import { describeRemains, isOurs, unlessReplaced, untilGone, type UndoTools } from './tools.ts'
-
-/**
- * The annotation on volumes that a provisioner made. Volumes that a person created don't have it.
- */
-const PROVISIONED_BY = 'pv.kubernetes.io/provisioned-by'
 
 /**
  * Deletes claims by label. Waits until their persistent volumes are gone, and with EC2 also the

@@ -304,3 +304,25 @@ test('a "survives" counts the writes that clients read and that vanished', () =>
     },
   ])
 })
+
+describe('the trial for the headroom', () => {
+  const search = turn('headroom')
+  const asked = [
+    ...TURNS,
+    { ...search, options: { ...search.options, forHeadroom: true as const } },
+  ]
+  const survives = (...results: ScenarioResult[]) =>
+    summaryOf(results, {}, asked).zoneLoss?.[0]?.survives
+
+  test('must run if it is asked for', () => {
+    expect(survives(a, b, cut, tried('headroom', 'a', { isReturnKnown: true }))).toBe(true)
+    expect(survives(a, b, cut, ended('headroom', 'skipped', 'needs DNS'))).toBe(null)
+  })
+
+  test('clears no risk, because it does not judge the return', () => {
+    const others = [a, tried('outage-2', 'b', {}, [NEEDS_A]), tried('partition', 'b')]
+    const last = (changes: object) => tried('headroom', 'a', changes, [NEEDS_A])
+    expect(survives(...others, last({}))).toBe(true)
+    expect(survives(...others, last({ isReturnKnown: true }))).toBe(null)
+  })
+})

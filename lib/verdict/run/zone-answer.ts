@@ -177,8 +177,9 @@ function doubtAbout({ id, options }: ScenarioInfo, result?: ScenarioResult): str
     if (trial.survived === true && result.outcome === 'pass') return undefined
     return `${trialName(trial)}: ${trial.problems[0] ?? reasonOf(result)}`
   }
-  // A skipped turn matters only if it leaves a zone untried.
-  const isHarmless = result.outcome === (options.eachZone ? 'skipped' : 'pass')
+  // A skipped turn matters only if it leaves a zone untried, but nothing else makes the search.
+  const isTurn = options.eachZone && !options.forHeadroom
+  const isHarmless = result.outcome === (isTurn ? 'skipped' : 'pass')
   return isHarmless ? undefined : `${id}: ${reasonOf(result)}`
 }
 

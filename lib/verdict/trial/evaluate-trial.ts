@@ -72,6 +72,7 @@ export function evaluateTrial(record: TrialRecord): TrialVerdict {
     ...(secondFailure && { secondFailure }),
     ...(course.second && { secondPods: course.second.pods }),
     ...hit,
+    ...(plan.isReturnKnown && { isReturnKnown: plan.isReturnKnown }),
     ...(restarts.length > 0 && { restarts }),
     ...(displaced.length > 0 && { displaced }),
     ...(filling && { filling }),
@@ -118,14 +119,20 @@ function evaluateReturn(record: TrialRecord): {
   found: Checked[]
 } {
   const found = catchUpOf(record)
-  const told = (wanted: Checked['verdict']): string[] =>
-    found.filter(({ verdict }) => verdict === wanted).map(({ text }) => text)
   const text = `A server did not start again after ${record.plan.zone} came back, because a probe killed it.`
+  const killed = { verdict: 'false', text, measures: [] } as const
+  const kills = record.course.probeKill ? [unlessOfBacklog(killed, record.clients.load)] : []
+  const told = (wanted: Checked['verdict'], some: readonly Checked[]): string[] =>
+    some.filter(({ verdict }) => verdict === wanted).map((one) => one.text)
   return {
-    wrong: record.course.probeKill
-      ? [{ kind: 'not-rejoined', text }]
-      : told('false').map((one) => ({ kind: 'not-caught-up', text: one })),
-    unknown: told('unknown').map((one) => ({ kind: 'still-behind', text: one })),
+    wrong:
+      kills.length > 0
+        ? told('false', kills).map((one) => ({ kind: 'not-rejoined', text: one }))
+        : told('false', found).map((one) => ({ kind: 'not-caught-up', text: one })),
+    unknown: told('unknown', [...kills, ...found]).map((one) => ({
+      kind: 'still-behind',
+      text: one,
+    })),
     found,
   }
 }

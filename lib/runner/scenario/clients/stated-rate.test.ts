@@ -7,7 +7,13 @@ const used = { cores: 0.15, periods: 50, throttled: 25, bytes: 0 }
 const THROTTLED = { pod: 'db-0', zone: 'a', fromNs: 30e9, untilNs: 35e9, limitCores: 0.15, used }
 
 /** Each second, so many of 900 operations are served with this latency. */
-function carry(served: number, latencyMs: number, busy: BusySpan[] = [], cores = 0.1) {
+function carry(
+  served: number,
+  latencyMs: number,
+  busy: BusySpan[] = [],
+  cores = 0.1,
+  accept: string[] = [],
+) {
   const background = Array.from({ length: 100 }, (_, second): Counted => {
     const dueNs = second * 1e9
     return {
@@ -21,7 +27,11 @@ function carry(served: number, latencyMs: number, busy: BusySpan[] = [], cores =
   })
   const timeline = { span: (_kind: string, _step: object, work: () => Promise<void>) => work() }
   return untilCarried({
-    context: Object.assign(Object.create(null), { run: { timeline } }),
+    context: Object.assign(Object.create(null), {
+      run: { timeline, options: { accept } },
+      state: {},
+      faultState: { caused: [] },
+    }),
     nowNs: () => 40e9,
     recordsSoFar: () => [],
     loadFacts: {
@@ -47,13 +57,17 @@ test('a database carries a rate if it answers nearly all of it in time', async (
   )
 })
 
-test.for([
-  [0.149, [], 'AvailabilityError'],
-  [0.1, [], 'InconclusiveError'],
-  [0.149, [{ of: 'host', fromNs: 0, untilNs: 40e9 }], 'InconclusiveError'],
-] as const)('with %f of 0.15 cores used and %j busy, too high a rate is an %s', async (given) => {
-  const [cores, busy, name] = given
-  await expect(carry(600, 20, [...busy], cores)).rejects.toMatchObject({ name })
+test('only slow answers of a server at its whole CPU limit fail a rate before the fault', async () => {
+  const errorOf = (...args: Parameters<typeof carry>) =>
+    carry(...args).catch(({ name }: Error) => name)
+  const host = { of: 'host', fromNs: 0, untilNs: 40e9 } as const
+  expect(await errorOf(900, 1500, [], 0.149)).toBe('AvailabilityError')
+  expect([
+    await errorOf(900, 1500, [], 0.1),
+    await errorOf(900, 1500, [host], 0.149),
+    await errorOf(600, 20, [], 0.149),
+    await errorOf(900, 1500, [], 0.149, ['load-not-carried']),
+  ]).toEqual(Array(4).fill('InconclusiveError'))
 })
 
 test.for([

@@ -6,6 +6,7 @@ import { pollOrLast } from '../../../base/std/poll.ts'
 import { formatDuration } from '../../../base/std/text.ts'
 import { serverSentences } from '../../../base/wording/server-limits.ts'
 import { commonErrorsIn } from '../../../verdict/checkers/common-errors.ts'
+import { LOAD_NOT_CARRIED } from '../../../verdict/goals.ts'
 import { countOf } from '../../../verdict/judge/counting.ts'
 import { MOST_LATE } from '../../../verdict/checkers/limits.ts'
 import {
@@ -15,7 +16,7 @@ import {
   shareIn,
   zonesFor,
 } from '../../../verdict/judge/carried.ts'
-import { compare } from '../../../verdict/judge/limit.ts'
+import { compare, type Figure, judgeLimit } from '../../../verdict/judge/limit.ts'
 import { bottleneckIn, bottleneckText } from '../../../verdict/judge/own-trouble.ts'
 import { serversIn } from '../../../verdict/judge/server-use.ts'
 import type { ScenarioContext } from '../context.ts'
@@ -34,7 +35,7 @@ const CARRIED_SECONDS = 10
 /** By then, each prompt answer has been reported. */
 const REPORTED_AFTER_SECONDS = 3
 const CARRIED_WITHIN_MS = 50_000
-/** A server that has just started may need all its CPU time to warm up, so it gets this much more. */
+/** A server that the run has just started may need all its CPU time to warm up, so it gets this much more. */
 const WARM_WITHIN_MS = 130_000
 /** A server that uses this share of its CPU limit can do no more. */
 const WHOLE_LIMIT = 0.9
@@ -121,8 +122,9 @@ async function awaitRate(clients: RunningClients, offered: number): Promise<void
     serversOf(seen).some(
       ({ used, limitCores = Infinity }) => (used?.cores ?? 0) >= WHOLE_LIMIT * limitCores,
     )
+  const { run, state, faultState } = clients.context
   let last = await pollOrLast(wait, look, isCarried)
-  if (!isCarried(last) && isAtLimit(last))
+  if (!isCarried(last) && isAtLimit(last) && state.deployment?.owned)
     last = await pollOrLast({ ...wait, budgetMs: WARM_WITHIN_MS }, look, isCarried)
   if (isCarried(last)) return
   const { fromNs, untilNs, all } = last
@@ -144,7 +146,12 @@ async function awaitRate(clients: RunningClients, offered: number): Promise<void
     )
   const servers = serverSentences(serversOf(last))
   const sentences = [`The database served ${figures}${details}.`, ...servers, ...errors]
-  if (served.length > 0 && isAtLimit(last)) {
+  const load = { ...clients.loadFacts, logged: clients.recordsSoFar() }
+  const late: Figure = (one) => shareIn([...one.logged, ...one.background], last, isLate)
+  const mustCarry =
+    !run.options.accept?.includes(LOAD_NOT_CARRIED) &&
+    !faultState.caused.some(({ awaitsHeal }) => awaitsHeal)
+  if (mustCarry && isAtLimit(last) && judgeLimit(load, late, MOST_LATE).verdict === 'false') {
     throw new AvailabilityError(
       ["Even all zones together can't carry the rate.", ...sentences].join(' '),
       {

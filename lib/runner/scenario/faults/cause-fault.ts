@@ -9,6 +9,7 @@ import {
 import { orAbsent } from '../../../cluster/kube/client/cluster.ts'
 import { InconclusiveError } from '../../../base/model/errors.ts'
 import { FaultEvents } from '../../run/fault-events.ts'
+import { whyStopped } from '../../run/run-stop.ts'
 import type { ActionContext } from './action-context.ts'
 import { refuseUndeclared } from './declared-faults.ts'
 import { EarlyEnd } from './early-end.ts'
@@ -50,12 +51,14 @@ export async function causeFault<Params, Plan extends FaultPlan, Effect extends 
   context.control.whenHealed?.(() => announced.end())
   const id = randomLetters(8)
   const { load } = context.faultState
+  const early = new EarlyEnd(context)
   const faultContext = context.seams.faultContext({
     ...context.faultContext,
     ...(load && { holdMs: load.holdMs }),
     events: recording(context, id, announced),
     timerMs: () => guards.outage.timerMs,
     confirm: () => guards.confirm(),
+    whyEnded: () => (early.signal.aborted ? 'The fault was ended early.' : whyStopped(context.run)),
   })
   const given = await guards.awaitTarget((target) => fault.plan(faultContext, target))
   const steps = new FaultSteps({
@@ -66,6 +69,7 @@ export async function causeFault<Params, Plan extends FaultPlan, Effect extends 
     params,
     guards,
     announced,
+    early,
     faultContext,
   })
   const about = { faultId: id, subject, text: title }
@@ -80,6 +84,7 @@ interface Causing<Params, Plan extends FaultPlan, Effect extends FaultEffect> {
   readonly params: (snapshot: ClusterSnapshot) => Promise<Params>
   readonly guards: Guards<Params>
   readonly announced: FaultEvents
+  readonly early: EarlyEnd
   readonly faultContext: FaultContext
 }
 
@@ -92,7 +97,7 @@ class FaultSteps<Params, Plan extends FaultPlan, Effect extends FaultEffect> {
 
   constructor(causing: Causing<Params, Plan, Effect>) {
     this.#causing = causing
-    this.#early = new EarlyEnd(causing.context)
+    this.#early = causing.early
     this.#harm = new HarmWatch(causing.context, this.#early)
   }
 
