@@ -35,7 +35,7 @@ const COPY_FAULTS = 'cp "$SUITE"/scenarios/valkey/* scenarios/valkey/'
 const FAULTS: readonly Case[] = [
   {
     name: 'every-fault',
-    minutes: 24,
+    minutes: 31,
     lines: [COPY_FAULTS, run(`valkey/every-fault --hold ${HOLD_SECONDS}s`)],
     shows: ['driver:valkey', ...FAULT_NAMES.map((name) => `fault:${name}`)],
   },

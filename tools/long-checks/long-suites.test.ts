@@ -41,7 +41,7 @@ test('no night runs a scenario that its sample is meant to fail', () => {
     name.startsWith('night:') ? command : [],
   )
   const run = scenarios.filter(({ id }) => words.includes(id))
-  expect(run.length).toBeGreaterThan(50)
+  expect(run.length).toBeGreaterThan(30)
   expect(run.filter(({ options }) => options.onlyAsked)).toEqual([])
 })
 
@@ -95,7 +95,8 @@ test('some case names each long test, each fault and each scenario outside the t
     ...SINGLE_FAULTS,
     ...scenarios.filter(({ options }) => !options.onlyAsked).map(({ id }) => id),
   ]
-  const words = new Set(everything.flatMap(({ command }) => command))
+  const withDefects = DEFECT_RUNS.flatMap(({ suite, run }) => (suite === 'long' ? run : []))
+  const words = new Set([...everything.flatMap(({ command }) => command), ...withDefects])
   expect(wanted.filter((word) => !words.has(word))).toEqual([])
 })
 

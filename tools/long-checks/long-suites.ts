@@ -51,7 +51,8 @@ function breadthCases(): Part[] {
 
 function nightlyTier(scenarios: readonly ScenarioInfo[]): Part[] {
   const nightly = readFilters(scenarios, { filters: [], tier: 'nightly' }).selected.filter(
-    (one) => !needsPlainLab(one),
+    // Cassandra's samples take each kind of fault through the permissions of `init`.
+    (one) => !needsPlainLab(one) && (setupOfId(one.id) === 'cassandra' || !hasDefectRun(one)),
   )
   return [...Map.groupBy(nightly, ({ id }) => setupOfId(id))].map(([setup, ofSetup]) => ({
     name: `night:${setup}`,
@@ -65,6 +66,11 @@ function nightlyTier(scenarios: readonly ScenarioInfo[]): Part[] {
 function demanding(scenarios: readonly ScenarioInfo[]): string[] {
   const tags = new Set(scenarios.flatMap(({ options }) => options.tags.slice(0, 1)))
   return ['--require', [...tags].join(','), ...scenarios.map(({ id }) => id)]
+}
+
+/** A planted defect runs the sample on the lab, up to the check that must find it. */
+function hasDefectRun({ id }: ScenarioInfo): boolean {
+  return DEFECT_RUNS.some(({ suite, run }) => suite === 'long' && run.includes(id))
 }
 
 function needsPlainLab({ options }: ScenarioInfo): boolean {
@@ -127,7 +133,10 @@ function plantedDefects(scenarios: readonly ScenarioInfo[]): Part[] {
 /** The full tier, and what `night` skips. The known verdicts cover the tests of each zone. */
 function otherScenarios(scenarios: readonly ScenarioInfo[]): Part[] {
   const others = scenarios.filter(
-    (one) => !one.options.onlyAsked && (one.options.tier === 'full' || needsPlainLab(one)),
+    (one) =>
+      !one.options.onlyAsked &&
+      !hasDefectRun(one) &&
+      (one.options.tier === 'full' || needsPlainLab(one)),
   )
   return [...Map.groupBy(others, ({ file }) => fileStem(file))].map(([stem, ofFile]) => ({
     name: `scenarios:${stem}`,
