@@ -22,8 +22,10 @@ export const factsFileSchema = loadFactsSchema
   }))
 
 export function factsFileText(facts: LoadFacts): string {
-  const series = Map.groupBy(facts.background, ({ zone, kind, outcome, forZone, latest, error }) =>
-    JSON.stringify({ zone, kind, outcome, forZone, latest, error }),
+  const series = Map.groupBy(
+    facts.background,
+    ({ zone, kind, outcome, forZone, latest, error, isHit }) =>
+      JSON.stringify({ zone, kind, outcome, forZone, latest, error, isHit }),
   )
   const background = [...series].map(([alike, all]) =>
     Object.assign(JSON.parse(alike), {

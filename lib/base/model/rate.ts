@@ -30,7 +30,11 @@ export const countedSchema = operationRecordSchema
     latest: true,
     error: true,
   })
-  .extend({ count: z.int() })
+  .extend({
+    count: z.int(),
+    /** Set if a fault has ended their pod, and has spared others of its zone. They say nothing about the service. */
+    isHit: z.literal(true).exactOptional(),
+  })
 export type Counted = z.infer<typeof countedSchema>
 
 export type BusySpan = z.infer<typeof busySpanSchema>

@@ -194,7 +194,7 @@ export function checkRate(load: LoadRecord, scope: LoadScope, { when, phase }: W
     fromNs: Math.max(sample.fromNs, sample.untilNs - TELLING_NS),
     untilNs: sample.untilNs,
   }
-  const untaken = finding.verdict === 'true' ? untakenShare(load, last) : 0
+  const untaken = finding.verdict === 'true' ? untakenShare(load, { ...scope, ...last }) : 0
   if (untaken > most) {
     const text = `Our clients left ${percent(untaken)} of the rate unsent ${when}, because some did not take over their share of a lost zone.`
     return { verdict: 'unknown', doubt: 'unrecorded', text, measures: [measure] }

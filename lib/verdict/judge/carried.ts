@@ -30,6 +30,8 @@ export interface LoadScope extends Span {
   /** The zones whose writes count, and those whose reads do. Reads of the primary go with the writes. */
   readonly zones: Readonly<Record<OperationGroup, readonly string[]>>
   readonly leaving?: readonly LeavingZone[]
+  /** The same for the logged operations alone. */
+  readonly logging?: readonly LeavingZone[]
   /** The limit on downtime that covers the failover. Only with it is the failover left out. */
   readonly failoverLimitMs?: number | undefined
   /** For a fault that nothing can prolong: the scope goes on until 15 s after the failover, but no longer than this. */
@@ -61,6 +63,7 @@ export function sampleOf(load: LoadRecord, scope: LoadScope): Sample {
   const isCounted = (one: Operation): boolean =>
     scope.zones[isOf(one, 'reads') ? 'reads' : 'writes'].includes(one.zone) &&
     isBeforeLeaving(one, scope.leaving) &&
+    ('count' in one || isBeforeLeaving(one, scope.logging)) &&
     !('pinned' in one)
   const watched = { fromNs, untilNs: mayLastUntilNs, steadyNs: STEADY_NS }
   const badIn = onceForEach(({ logged }): Span[][] =>

@@ -59,8 +59,9 @@ export function onceForEach<Value>(compute: (one: Case) => Value): (one: Case) =
   }
 }
 
-function makeCases({ logged: all, background, busy, statedRate }: LoadRecord): Cases {
+function makeCases({ logged: all, background: counted, busy, statedRate }: LoadRecord): Cases {
   const logged = all.filter((one) => !one.background)
+  const background = counted.filter(({ isHit }) => !isHit)
   const seen: Case = { logged, background, excusedNs: () => 0 }
   const recorded = {
     ...seen,

@@ -1,16 +1,18 @@
 import { isUnrecorded } from '../../base/model/operation.ts'
 import type { BusySpan } from '../../base/model/rate.ts'
 import { listOf } from '../../base/std/list-of.ts'
-import { type LoadRecord, type OwnTrouble, stallsIn } from './cases.ts'
+import { casesOf, type LoadRecord, type OwnTrouble, stallsIn } from './cases.ts'
 import { isIn, type Span, timeIn } from './span.ts'
 
 /** Says which trouble of ours keeps a limit from being judged in these zones, and in this time. */
 export function troubleText(
   trouble: OwnTrouble,
-  { logged, background, busy }: LoadRecord,
+  load: LoadRecord,
   zones: readonly string[],
   span: Span,
 ): string {
+  const { logged, busy } = load
+  const { background } = casesOf(load).seen
   const isOwn = ({ zone, dueNs }: { zone: string; dueNs: number }): boolean =>
     zones.includes(zone) && isIn(dueNs, span)
   const own = logged.filter(isOwn)

@@ -48,7 +48,7 @@ function windowOf(
   const backNs = spanOf(phases.filter(({ name }) => name !== 'after')).untilNs
   const begun = faults.filter(({ beganNs }) => beganNs < during.untilNs)
   const active = begun.filter(({ healNs }) => healNs > whole.fromNs)
-  const { spared, served, sending, returned } = zonesUnder(
+  const { spared, served, sending, logging, returned } = zonesUnder(
     places,
     { begun, active },
     { ...during, backNs },
@@ -84,6 +84,7 @@ function windowOf(
     ...(isHeld ? during : { fromNs: whole.fromNs, untilNs: backNs, mayLastUntilNs: whole.untilNs }),
     zones: zonesFor(sending.zones),
     leaving: sending.leaving,
+    logging,
     failoverLimitMs,
   }
   const zonesThat = (isDown: boolean): LoadScope['zones'] => ({

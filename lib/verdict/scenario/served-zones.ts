@@ -1,6 +1,6 @@
 import { type ReturnedZone, STEADY_NS } from '../judge/downtime.ts'
 import { type LeavingZone, SECOND_NS, type Span } from '../judge/span.ts'
-import { type ClientPlace, hitOf } from './hit-zones.ts'
+import { type ClientPlace, hitOf, splitsZone } from './hit-zones.ts'
 import type { LoadFault } from './record.ts'
 
 /** Zones that count for all of the time, or until the last seconds before a later fault hits them. */
@@ -16,6 +16,8 @@ interface ServedZones {
   readonly served: CountedZones
   /** Those whose load counts. The client of a sick zone keeps its share. */
   readonly sending: CountedZones
+  /** Until when their logged operations count. A zone goes on sending if a fault spares some of its pods. */
+  readonly logging: readonly LeavingZone[]
   readonly returned: readonly Required<ReturnedZone>[]
 }
 
@@ -34,15 +36,16 @@ export function zonesUnder(
     const ending = faults.begun.filter((fault) => hitOf(fault, place) === 'nodes')
     const away = [...ending, ...faults.active.filter((fault) => hitOf(fault, place) === 'zone')]
     const all = [...away, ...faults.active.filter((fault) => hitOf(fault, place) === 'sick-zone')]
-    return { zone: place.zone, mayStayAway: ending.length > 0, away, all }
+    const whole = away.filter((fault) => !splitsZone(fault, place))
+    return { zone: place.zone, mayStayAway: ending.length > 0, whole, away, all }
   })
-  const until = (of: 'away' | 'all'): CountedZones => {
-    const leaving = hits
-      .map((hit) => ({
-        zone: hit.zone,
-        untilNs: Math.min(...hit[of].map(({ beganNs }) => beganNs - STEADY_NS)),
-      }))
-      .filter(({ untilNs }) => untilNs >= during.fromNs + STEADY_NS)
+  const leavingBy = (of: 'whole' | 'away' | 'all'): LeavingZone[] =>
+    hits.map((hit) => ({
+      zone: hit.zone,
+      untilNs: Math.min(...hit[of].map(({ beganNs }) => beganNs - STEADY_NS)),
+    }))
+  const until = (of: 'whole' | 'all'): CountedZones => {
+    const leaving = leavingBy(of).filter(({ untilNs }) => untilNs >= during.fromNs + STEADY_NS)
     return { zones: leaving.map(({ zone }) => zone), leaving }
   }
   const backNsOf = ({ healNs, healedNs = during.backNs }: LoadFault): number =>
@@ -50,7 +53,8 @@ export function zonesUnder(
   return {
     spared: hits.filter(({ all }) => all.length === 0).map(({ zone }) => zone),
     served: until('all'),
-    sending: until('away'),
+    sending: until('whole'),
+    logging: leavingBy('away'),
     returned: hits
       .filter(({ all }) => all.length > 0)
       .map(({ zone, all, mayStayAway }) => ({

@@ -3,8 +3,7 @@ import { awayZones } from './away-zones.ts'
 
 test('a silent pod is away only if its own node was hit', () => {
   const caused = [{ name: 'terminate-instance', state: 'active', plan: { touches: ['node/2'] } }]
-  const pods = ['1', '2'].map((node) => ({ zone: 'a', node }))
-  const places = { agents: pods.slice(0, 1), pods, healedBefore: [] }
+  const places = { agents: [{ zone: 'a', node: '1', laterNodes: ['2'] }], healedBefore: [] }
   const isAway = awayZones({ context: Object.create({ faultState: { caused } }), places })
   expect([isAway('a', 3000, 0), isAway('a', 3000, 1)]).toEqual([false, true])
 })

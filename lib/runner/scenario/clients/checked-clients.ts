@@ -6,6 +6,7 @@ import type { OperationGroup } from '../../../verdict/judge/operation-groups.ts'
 import type { FaultRecord } from '../faults/fault-record.ts'
 import type { ServiceClaim } from '../../../verdict/checkers/service.ts'
 import type { BackgroundWrites, LoadFacts } from '../../../base/model/rate.ts'
+import type { ClientPlace } from '../../../verdict/scenario/hit-zones.ts'
 import type { EarlierWrites } from '../../../verdict/trial/record.ts'
 
 /** What `underLoad` and the matchers of its clients tell each other. */
@@ -53,9 +54,7 @@ export interface CheckedClients {
   readonly earlierWrites?: EarlierWrites | undefined
   /** Where the clients run, and the faults that were over before they came. */
   readonly places: {
-    readonly agents: readonly { readonly zone: string; readonly node: string | undefined }[]
-    /** With those that send only background load, in the order of their parts. */
-    readonly pods?: readonly { readonly zone: string; readonly node: string | undefined }[]
+    readonly agents: readonly ClientPlace[]
     readonly healedBefore: readonly FaultRecord[]
   }
   nowNs(): number

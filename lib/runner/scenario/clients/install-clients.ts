@@ -11,6 +11,7 @@ import { liveZone } from '../faults/fault-zones.ts'
 import type { Bound } from '../headroom/run-search.ts'
 import { resolveZones } from '../zones.ts'
 import { gateOfConsent } from './allowed-rate.ts'
+import { markHitPods } from './away-zones.ts'
 import type { CheckedClients } from './checked-clients.ts'
 import { banksOf, type ClientsLoad, largestSet, loadOf, newLoadName } from './clients-load.ts'
 import type { AnyLoadParams } from './clients-options.ts'
@@ -174,8 +175,12 @@ export async function installClients(
   }
   const isAboutSpeed =
     !ofApplication && (isHeavy || rate !== undefined || run.options.goals?.p99Ms !== undefined)
-  const agents = pods.filter((_, at) => fleet.pods[at]?.part === 0)
-  const places = { agents, pods, healedBefore }
+  const agents = zones.map((zone) => {
+    const [node, ...laterNodes] = pods.filter((pod) => pod.zone === zone).map((pod) => pod.node)
+    return { zone, node, laterNodes }
+  })
+  const places = { agents, healedBefore }
+  markHitPods({ context, places }, fleet)
   const searchLimits = (): Bound[] => [
     { value: gate?.mostPerSecond() ?? Infinity, why: MOST_BY_CONSENT },
     { value: Math.floor((1000 * (mostOperations ?? Infinity)) / SEARCH_MS), why: MOST_BY_IDS },

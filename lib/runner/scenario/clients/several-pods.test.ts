@@ -27,7 +27,7 @@ async function run(pods: number, isDead: IsDead = () => false, losesOne = false,
     },
   )
   await clients.run(2)
-  await clients.takeOver(['a'], untold)
+  await clients.takeOver(['a'], (pod) => pod !== untold)
   await clients.run(6)
   const taken = sent.findLast(
     ({ pod, operation }) => pod === 'c2' && operation.forZone && operation.value,

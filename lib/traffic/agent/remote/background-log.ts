@@ -35,6 +35,7 @@ interface KnownShape {
   readonly shape: Shape
   readonly source: RowSource
   readonly count: Counter
+  readonly countAsHit: Counter
   readonly recorded: Bits
   readonly written: Bits
   /** An id's number is that of its sender plus its index. */
@@ -67,6 +68,8 @@ export const SETS_IN_A_BLOCK = 400
 export class BackgroundLog implements Disposable {
   readonly tally = new OperationTally()
   readonly receipts = new ReceiptHashes()
+  /** From when the operations of a pod count as `isHit`. */
+  hitFromNs: (pod: string) => number = () => Infinity
   readonly #file = new BlockFile()
   readonly #shapes: KnownShape[] = []
   readonly #shapesByText = new Map<string, KnownShape>()
@@ -86,15 +89,17 @@ export class BackgroundLog implements Disposable {
     const known = shapes.map((shape) => this.#know(shape, source))
     const bytes = Buffer.from(rows, 'base64')
     const view = viewOf(bytes)
+    const hitNs = this.hitFromNs(source.pod)
     let [from, block, doneNs] = [0, 0, 0]
     for (let row = 0; row < bytes.length; row += view.getUint32(row + ROW.bytes, true)) {
-      const { number, shape, count, recorded, written } = shapeAt(view, row, known)
+      const { number, shape, count, countAsHit, recorded, written } = shapeAt(view, row, known)
       const set = view.getUint32(row + ROW.set, true)
       const dueNs = view.getFloat64(row + ROW.dueNs, true)
       doneNs = dueNs + 1e3 * view.getUint32(row + ROW.doneMicros, true)
       view.setUint32(row + ROW.shape, number, true)
       if (!this.#hasEnded) {
-        count(dueNs, doneNs)
+        if (dueNs < hitNs) count(dueNs, doneNs)
+        else countAsHit(dueNs, doneNs)
         recorded.add(view.getUint32(row + ROW.index, true))
       }
       if (shape.kind === 'insert') written.add(set)
@@ -116,6 +121,7 @@ export class BackgroundLog implements Disposable {
    * @param isCounted whether the tally gets them, unless another zone has sent them in this one's place
    */
   complete(
+    pod: string,
     agenda: Agenda,
     untilNs: number,
     takeovers: readonly Takeover[],
@@ -123,6 +129,7 @@ export class BackgroundLog implements Disposable {
   ): void {
     const { process, firstIndex } = agenda
     const end = firstDueAt(agenda, untilNs)
+    const hitNs = this.hitFromNs(pod)
     const own = this.#recordedBy(process)
     const peers = agenda.peers.map((peer) => this.#recordedBy(peer))
     const isMissing = (index: number): boolean => !own.has(index) && agenda.has(index, takeovers)
@@ -137,7 +144,7 @@ export class BackgroundLog implements Disposable {
       if (!isMissing(index)) continue
       if (agenda.has(index, []) && peers.some((peer) => peer.has(index))) continue
       const record = withoutRecord(agenda, index)
-      if (isCounted) this.tally.add(record)
+      if (isCounted) this.tally.add(record, record.dueNs >= hitNs)
       const [name = '', set = 0] = splitId(record.key) ?? []
       if (record.kind !== 'insert') continue
       this.#writtenIn(name).add(set)
@@ -248,6 +255,7 @@ export class BackgroundLog implements Disposable {
         shape,
         source,
         count: this.tally.counterOf(shape),
+        countAsHit: this.tally.counterOf(shape, true),
         recorded: this.#recordedBy(shape.process),
         written: this.#writtenIn(shape.name),
         idBase: baseOf(shape.process),

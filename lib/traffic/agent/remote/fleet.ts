@@ -268,8 +268,9 @@ export class AgentFleet implements Disposable {
       member.loads = loads.filter(({ agenda }) => !agenda.isBackground)
       for (const { agenda, untilNs = 0, isSurge } of loads) {
         if (!agenda.isBackground || agenda.peers.length === 0) continue
+        const takeovers = agent.takeovers.of(agenda.process)
         // Nobody knows just when a surge was replaced, so its missing operations may never have been due.
-        this.background.complete(agenda, untilNs, agent.takeovers.of(agenda.process), !isSurge)
+        this.background.complete(agent.pod, agenda, untilNs, takeovers, !isSurge)
         await nextTurn()
       }
     }

@@ -9,13 +9,16 @@ export class OperationTally {
   readonly #counters = new Map<string, Counter>()
   readonly #counted: Counted[] = []
 
-  add(record: OperationRecord): void {
-    this.counterOf(record)(record.dueNs, record.doneNs)
+  add(record: OperationRecord, isHit: boolean = false): void {
+    this.counterOf(record, isHit)(record.dueNs, record.doneNs)
   }
 
   /** The function that counts an operation like this one. */
-  counterOf({ zone, kind, outcome, forZone, latest, error }: Alike): Counter {
-    const key = `${zone} ${kind} ${outcome} ${forZone} ${latest} ${error === NO_RECORD}`
+  counterOf(
+    { zone, kind, outcome, forZone, latest, error }: Alike,
+    isHit: boolean = false,
+  ): Counter {
+    const key = `${zone} ${kind} ${outcome} ${forZone} ${latest} ${error === NO_RECORD} ${isHit}`
     return this.#counters.getOrInsertComputed(key, () =>
       this.#newCounter({
         zone,
@@ -24,6 +27,7 @@ export class OperationTally {
         ...(forZone && { forZone }),
         ...(latest && { latest }),
         ...(error === NO_RECORD && { error }),
+        ...(isHit && { isHit }),
       }),
     )
   }

@@ -19,7 +19,7 @@ export type Answer = (
   operation: PlannedOperation,
   zone: string,
   part: number,
-) => OperationAnswer | undefined
+) => (OperationAnswer & { readonly doneNs?: number }) | undefined
 
 const LATENCY_NS = 1e5
 const ACCESS = Object.create(null)
@@ -30,7 +30,7 @@ const ACCESS = Object.create(null)
  */
 export class ModelClients {
   readonly reads: ClientsReads
-  readonly #fleet: AgentFleet
+  readonly fleet: AgentFleet
   readonly #load: ClientsLoad
   readonly #answer: Answer
   readonly #pods: { agent: RemoteAgent; model: ModelAgent; isLost: false; loads: [] }[]
@@ -49,7 +49,7 @@ export class ModelClients {
     this.#pods = zones.flatMap((zone) =>
       Array.from({ length: pods }, (_, part) => {
         const model = new ModelAgent(nowNs)
-        const agent = new RemoteAgent({ zone, pod: zone, part }, model, nowNs, ...logs)
+        const agent = new RemoteAgent({ zone, pod: `${zone}${part}`, part }, model, nowNs, ...logs)
         for (const ns of [0, 2 ** 50])
           agent.clocks.add([{ incarnation: 1, clockNs: ns, runNs: ns, uncertaintyNs: 0 }])
         agent.compareClocks = () => Promise.resolve()
@@ -64,7 +64,7 @@ export class ModelClients {
     Object.defineProperty(fleet, 'startRunNs', { value: 0 })
     fleet.start = () => Promise.resolve()
     fleet.allDone = () => this.#sendUntil(Math.max(...this.#pods.map(({ model }) => model.endNs)))
-    this.#fleet = fleet
+    this.fleet = fleet
     const database = { access: ACCESS, latestShare: 0 }
     const bundled = Object.assign(Object.create(null), hasOwnLoad && { load: 'load.ts' })
     this.reads = new ClientsReads({ fleet, load: this.#load, database, bundled, facts: {} }, nowNs)
@@ -75,17 +75,27 @@ export class ModelClients {
     return this.#pods.reduce((sum, { model }) => sum + model.spentMs, this.#sendingMs)
   }
 
+  get nowNs(): number {
+    return this.#nowNs
+  }
+
   /** Begins the load, or goes on with it. */
   async run(seconds: number): Promise<void> {
-    if (this.#nowNs === 0) await this.#fleet.load(this.#load.orders, ACCESS)
+    if (this.#nowNs === 0) await this.fleet.load(this.#load.orders, ACCESS)
     await this.#sendUntil(this.#nowNs + seconds * 1e9)
   }
 
-  /** Lets the other zones carry these. */
-  /** @param untold the pod that doesn't get the order, such as `b1` */
-  async takeOver(away: readonly string[], untold?: string): Promise<void> {
-    for (const agent of this.#fleet.pods.filter(
-      ({ zone, part }) => !away.includes(zone) && `${zone}${part}` !== untold,
+  /**
+   * Lets the other zones carry these.
+   *
+   * @param isTold whether a pod, such as `b1`, gets the order
+   */
+  async takeOver(
+    away: readonly string[],
+    isTold: (pod: string) => boolean = () => true,
+  ): Promise<void> {
+    for (const agent of this.fleet.pods.filter(
+      ({ zone, pod }) => !away.includes(zone) && isTold(pod),
     ))
       await agent.takeOver({ away, zonesCarried: 1 })
   }
@@ -94,16 +104,16 @@ export class ModelClients {
   async surge(zones: readonly string[], perSecond: number, seconds: number): Promise<void> {
     const [fromMs, durationMs] = [this.#nowNs / 1e6, seconds * 1000]
     const plan = this.#load.surges?.plan({ zones, perSecond, fromMs, durationMs })
-    if (plan) await this.#fleet.surge(plan, ACCESS)
+    if (plan) await this.fleet.surge(plan, ACCESS)
     await this.run(seconds)
   }
 
   /** Ends the load, reads everything, and returns the history. */
   async stop(): Promise<OperationRecord[]> {
-    await this.#fleet.stop()
+    await this.fleet.stop()
     await this.reads.readLogged()
     await this.reads.readBackground([])
-    this.#fleet[Symbol.dispose]()
+    this.fleet[Symbol.dispose]()
     return this.reads.histories().flatMap(({ records }) => records)
   }
 
