@@ -6,11 +6,14 @@ import { mkdir, mkdtemp, rm, stat, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { FACTS_FILE, factsFileText } from '../../lib/base/model/facts-file.ts'
-import type { OperationAnswer, PlannedOperation } from '../../lib/base/model/operation.ts'
+import type { PlannedOperation } from '../../lib/base/model/operation.ts'
 import { RATE_LIMITS } from '../../lib/base/model/rate-limits.ts'
 import { readNumbers } from '../../lib/report/read-numbers.ts'
 import { cpuMs } from '../../lib/runner/scenario/clients/testing/model-agent.ts'
-import { ModelClients } from '../../lib/runner/scenario/clients/testing/model-clients.ts'
+import {
+  type Answer,
+  ModelClients,
+} from '../../lib/runner/scenario/clients/testing/model-clients.ts'
 import { writeHistory } from '../../lib/traffic/agent/remote/history-file.ts'
 import { setNumberOf } from '../../lib/traffic/workloads/set.ts'
 import { measureLoad } from '../../lib/verdict/checkers/carried-load.ts'
@@ -36,8 +39,10 @@ let hasLostOne = false
 function answer(
   { kind, key, value = '', index, dueNs, background }: PlannedOperation,
   zone: string,
-): OperationAnswer | undefined {
+): ReturnType<Answer> {
   if (zone === lost && dueNs >= awayNs && dueNs < backNs) return undefined
+  // Half of the answers take under 2 ms, and the slowest take 200 ms.
+  const doneNs = dueNs + Math.round(1e6 + 2e8 * ((index * 0.618_034) % 1) ** 8)
   const name = key.slice(0, key.lastIndexOf('-'))
   const start = PLACES * (firstSets.getOrInsert(name, background ? 600 : 0) + setNumberOf(key))
   const count = ids[start] ?? 0
@@ -46,7 +51,7 @@ function answer(
     const found: { value: string }[] = []
     for (const id of ids.subarray(start + 1, start + 1 + count))
       found.push({ value: `${senders[id % 8]}-${id >>> 3}` })
-    return { outcome: 'ok', coordinator, found }
+    return { outcome: 'ok', coordinator, doneNs, found }
   }
   const sender = value.slice(0, value.lastIndexOf('-'))
   if (!senders.includes(sender)) senders.push(sender)
@@ -55,7 +60,9 @@ function answer(
     ids[start] = count + 1
     ids[start + 1 + count] = 8 * index + senders.indexOf(sender)
   }
-  return { outcome: 'ok', coordinator }
+  // The zone takes the records of its last second with it, so each set of that time needs a closer look.
+  const isUnreported = zone === lost && dueNs >= awayNs - 1e9 && dueNs < awayNs
+  return isUnreported ? undefined : { outcome: 'ok', coordinator, doneNs }
 }
 
 const clients = new ModelClients({ name: '0a1b2c', zones, rate }, answer)
@@ -78,12 +85,15 @@ await timed(`receiving ${rate * SECONDS} operations, during a load of ${SECONDS}
 })
 await timed('judging and reporting them', async () => {
   const records = await clients.stop()
+  console.log(
+    `the clients' last reads take ${Math.round(clients.nowNs / 1e9 - SECONDS)} s on their clock`,
+  )
   const { background } = clients.reads
   const load = clients.reads.loadFacts()
   console.log(checkDurability(records, { clockUncertaintyNs: 0, background }).summary)
   const fault = { beginNs: awayNs, seenNs: awayNs + 1e9, endNs: backNs, backNs: backNs + 1e9 }
   const phases = divideIntoPhases([fault], [], SECONDS * 1e9)
-  const claim = { zones: spared, maxOutageMs: 1000, maxP99Ms: 100, minRatio: 0.99 }
+  const claim = { zones: spared, maxOutageMs: 1000, maxP99Ms: 500, minRatio: 0.99 }
   const record = { ...load, logged: records }
   const service = checkService(record, claim, { clockUncertaintyNs: 0, phases })
   console.log(`service: ${service.verdict}. ${service.summary}`)

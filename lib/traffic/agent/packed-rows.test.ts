@@ -27,7 +27,7 @@ function throughLog(records: readonly OperationRecord[], clocks = new ClockMap()
   using log = new BackgroundLog()
   const rows = packedRowsSchema.parse(JSON.parse(JSON.stringify(packRows(records))))
   log.add(rows, { pod: 'a', clocks, incarnation: 1, startClockNs: 1e9 })
-  return log.blocks.flatMap((block) => log.setsIn(block, 5e9))
+  return log.blocks.flatMap((block) => Array.from(log.setsIn(block, 5e9)))
 }
 
 test.for<[string, OperationRecord, boolean]>([
@@ -48,6 +48,11 @@ test.for<[string, OperationRecord, boolean]>([
   const before = [insert(5), read(['l-a-5'])].map((one) => Object.assign(one, { key: 'l-6' }))
   const [, set] = throughLog([...before, record])
   expect([set?.records(), set?.isSpecial]).toEqual([[record], isSpecial])
+})
+
+test('reads whose rows end alike have other ids if their senders differ', () => {
+  const [set] = throughLog([read(['l-a-5']), read(['l-a-5']), read(['l-b-5']), read(['l-b-6'])])
+  expect(set?.reads.map(({ found }) => found)).toEqual([[5], [5], [2 ** 32 + 5], [2 ** 32 + 6]])
 })
 
 test('blocks that outgrow their pages come back whole', () => {
@@ -72,5 +77,5 @@ test("rows get the times of the run's clock, also if their own has drifted", () 
     clocks,
   )
   const expected = timesNs.map((ns) => Math.round(clocks.toRun(1, ns + 1e9).runNs - 5e9))
-  expect(set?.inserts.map(({ doneNs }) => doneNs)).toEqual(expected)
+  expect(set?.acknowledgedNs).toEqual(Float64Array.from(expected))
 })

@@ -42,6 +42,9 @@ export const ROW = {
   ids: 32,
 } as const
 
+/** How many numbers the ids of one sender may take. */
+export const ID_SPAN = 2 ** 32
+
 const MOST_UINT = 2 ** 32 - 1
 const NO_BYTES = Buffer.alloc(0)
 
@@ -83,44 +86,50 @@ export function viewOf({ buffer, byteOffset, length }: Buffer): DataView {
 }
 
 /**
- * Calls a function with each id that a row has found, and the position of its sender in the shape.
+ * Adds the ids that a row has found to a list, each as its index plus the base of its sender.
  *
+ * @param bases one for each sender in the row's shape
  * @returns the position of the row's JSON
  */
-export function forEachId(
+export function foundIds(
   bytes: Buffer,
   row: number,
-  senders: number,
-  visit: (sender: number, index: number) => void,
+  bases: readonly number[],
+  ids: number[],
 ): number {
   let at = row + ROW.ids
-  const next = (): number => {
-    let byte = bytes[at++] ?? 0
-    let value = byte & 0x7f
-    for (let weight = 0x80; byte >= 0x80; weight *= 0x80) {
-      byte = bytes[at++] ?? 0
-      value += (byte & 0x7f) * weight
-    }
-    return value
-  }
-  for (let sender = 0; sender < senders; sender += 1) {
-    for (let left = next(), index = 0, gap = 0; left > 0; left -= 1) {
-      const given = next()
+  for (const base of bases) {
+    // The first number says how many follow.
+    for (let left = -1, id = base, gap = 0; left !== 0;) {
+      let byte = bytes[at++] ?? 0
+      let given = byte & 0x7f
+      for (let weight = 0x80; byte >= 0x80; weight *= 0x80) {
+        byte = bytes[at++] ?? 0
+        given += (byte & 0x7f) * weight
+      }
+      if (left === -1) {
+        left = given
+        continue
+      }
       if (given > 0) gap = given - 1
-      index += gap
-      visit(sender, index)
+      id += gap
+      ids.push(id)
+      left -= 1
     }
   }
   return at
 }
 
+/** The id with this number, if the base of each of these senders is its position times `ID_SPAN`. */
+export function idOf(number: number, senders: readonly string[]): string {
+  return `${senders[Math.floor(number / ID_SPAN)]}-${number >>> 0}`
+}
+
 /** The record of the row at this position, on the clock of its agent. */
 export function unpackRow(bytes: Buffer, row: number, shape: Shape): OperationRecord {
   const { name, senders, isSpecial: _isSpecial, ...common } = shape
-  const found: { value: string }[] = []
-  const from = forEachId(bytes, row, senders?.length ?? 0, (sender, index) => {
-    found.push({ value: `${senders?.[sender]}-${index}` })
-  })
+  const ids: number[] = []
+  const from = foundIds(bytes, row, senders?.map((_, at) => at * ID_SPAN) ?? [], ids)
   const json = bytes.toString('utf8', from, row + bytes.readUInt32LE(row + ROW.bytes))
   const [index, dueNs] = [bytes.readUInt32LE(row + ROW.index), bytes.readDoubleLE(row + ROW.dueNs)]
   return {
@@ -132,7 +141,7 @@ export function unpackRow(bytes: Buffer, row: number, shape: Shape): OperationRe
     doneNs: dueNs + 1e3 * bytes.readUInt32LE(row + ROW.doneMicros),
     ...common,
     ...(shape.kind === 'insert' && { value: `${shape.process}-${index}` }),
-    ...(senders && { found }),
+    ...(senders && { found: ids.map((id) => ({ value: idOf(id, senders) })) }),
     ...(json !== '' && JSON.parse(json)),
   }
 }

@@ -127,11 +127,10 @@ function generated(
       if (runsToWait(index) > 0) return false
       const owner = clients[index % length] ?? sender
       if (owner.process === process) return true
-      const { away = [], isUnsure } =
-        takeovers.findLast(({ fromIndex }) => fromIndex <= index) ?? {}
-      if (!away.includes(owner.zone)) return false
-      if (isUnsure) return true
-      const left = clients.filter((client) => !away.includes(client.zone))
+      const takeover = takeovers.findLast(({ fromIndex }) => fromIndex <= index)
+      if (!takeover?.away.includes(owner.zone)) return false
+      if (takeover.isUnsure) return true
+      const left = clients.filter((client) => !takeover.away.includes(client.zone))
       return left[Math.floor(index / length) % left.length]?.process === process
     },
     operation(index) {

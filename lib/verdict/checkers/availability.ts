@@ -102,7 +102,10 @@ export function checkAvailability(
       phase,
       isHealed: phase.name === 'during' && phase !== phases.at(-1),
       when: phaseText(phase, phases),
-      operations: (one) => [...own(select(one).logged), ...own(select(one).background)],
+      operations: onceForEach((one) => [
+        ...own(select(one).logged),
+        ...own(select(one).background),
+      ]),
       answers: onceForEach((one) =>
         answersIn(zone, own(select(one).logged), phase, clockUncertaintyNs, maxRatio !== undefined),
       ),

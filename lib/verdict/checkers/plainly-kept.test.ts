@@ -13,7 +13,7 @@ function randomSet(random: Random): OperationRecord[] {
   const rarely = (): boolean => random.next() < 0.04
   const sent = (index: number, sentNs: number): Omit<OperationRecord, 'kind'> => {
     const zone = `zone-${index % 3}`
-    const outcome = rarely() ? 'fail' : rarely() ? 'info' : 'ok'
+    const outcome = rarely() ? 'fail' : random.next() < 0.1 ? 'info' : 'ok'
     const doneNs = sentNs + random.int(30)
     return { index, key: 'set', process: zone, zone, outcome, dueNs: sentNs, sentNs, doneNs }
   }
@@ -27,7 +27,7 @@ function randomSet(random: Random): OperationRecord[] {
   const reads = timesNs.map((sentNs, index): OperationRecord => {
     const read = sent(index, sentNs)
     const shows = (one: OperationRecord): boolean =>
-      one.outcome === 'ok' &&
+      (one.outcome === 'ok' || (one.outcome === 'info' && one.index > 0)) &&
       one.sentNs <= read.doneNs &&
       (one.doneNs < sentNs || random.next() < 0.5)
     const found = inserts
@@ -43,23 +43,30 @@ function randomSet(random: Random): OperationRecord[] {
   return [...inserts, ...reads]
 }
 
+/** All ids share one slot of the table. */
+const numberOf = ({ value }: { readonly value?: string }): number => Number(value) * 2 ** 32
+
 function numbered(records: readonly OperationRecord[]): NumberedSet {
-  const all = records.map(
-    ({ kind, outcome, value, latest = false, found = [], dueNs, sentNs, doneNs }) => ({
-      kind,
-      isOk: outcome === 'ok',
-      // They share one slot of the table.
-      id: Number(value) * 2 ** 32,
-      found: found.map((one) => Number(one.value) * 2 ** 32),
-      latest,
-      dueNs,
-      sentNs,
-      doneNs,
-    }),
-  )
+  const inserts = records.filter(({ kind }) => kind === 'insert')
+  const lists = new Map<string, number[]>()
   return {
-    inserts: all.filter(({ kind }) => kind === 'insert'),
-    reads: all.filter(({ kind }) => kind !== 'insert'),
+    ids: Float64Array.from(inserts, numberOf),
+    possibleNs: Float64Array.from(inserts, ({ outcome, sentNs }) =>
+      outcome === 'fail' ? Infinity : sentNs,
+    ),
+    acknowledgedNs: Float64Array.from(inserts, ({ outcome, doneNs }) =>
+      outcome === 'ok' ? doneNs : Infinity,
+    ),
+    reads: records
+      .filter(({ kind }) => kind !== 'insert')
+      .map(({ outcome, latest = false, found = [], dueNs, sentNs, doneNs }) => ({
+        isOk: outcome === 'ok',
+        found: lists.getOrInsert(JSON.stringify(found), found.map(numberOf)),
+        latest,
+        dueNs,
+        sentNs,
+        doneNs,
+      })),
   }
 }
 
@@ -70,7 +77,7 @@ test('the quick test passes only sets that the full one passes, and most of thos
   for (let turn = 0; turn < 3000; turn += 1) {
     const records = randomSet(random)
     const options = {
-      clockUncertaintyNs: turn % 2,
+      clockUncertaintyNs: turn % 10 === 0 ? Infinity : turn % 2,
       readsMayLag: turn % 3 === 0,
       lastReadsNs: LAST_READS_NS,
     }

@@ -1,67 +1,96 @@
-import type { NumberedSet } from '../../base/model/numbered-set.ts'
+import type { NumberedRead, NumberedSet } from '../../base/model/numbered-set.ts'
 import type { SiftOptions } from './sift-sets.ts'
 
+/** A set of the background load has under 100. */
+const MOST_INSERTS = 255
+const SLOT_BITS = 9
+
+// Each call fills these anew. With a `Map` or new lists for each set, a verdict would take minutes.
+/** A hash table with the position of each insert, counted from 1. */
+const table = new Uint8Array(2 ** SLOT_BITS)
+/** For each insert: when it was known, when the last telling read that lacks it began, and the last read that has it. */
+const knownNs = new Float64Array(MOST_INSERTS)
+const missedNs = new Float64Array(MOST_INSERTS)
+const lastFoundIn = new Int32Array(MOST_INSERTS)
+
 /**
- * A quick test for the usual set, in which nothing has happened. It is stricter than `siftSets`, and finds no fault
+ * A quick test for the usual set, in which nothing is wrong. It is stricter than `siftSets`, and finds no fault
  * itself. All of this must hold:
  * - No id was inserted twice.
- * - Each read has found only acknowledged ids, each once, and none before it was sent.
+ * - Each read has found only ids whose inserts were possible by then, and each once.
  * - No telling read lacks an id that was known before it began.
- * - There is a last read, and each one was answered, is telling, and has found all acknowledged ids.
+ * - There is a last read, and each one was answered, is telling, and has all ids that were acknowledged or found.
  *
  * @returns the number of acknowledged inserts; undefined if the set needs a closer look
  */
-export function plainlyKeptIn(
-  { inserts, reads }: NumberedSet,
-  { clockUncertaintyNs, readsMayLag, lastReadsNs }: SiftOptions,
-): number | undefined {
-  const table = tableOf(inserts)
-  if (!table || !reads.some(({ dueNs }) => dueNs >= lastReadsNs)) return undefined
+export function plainlyKeptIn(set: NumberedSet, options: SiftOptions): number | undefined {
+  const { ids, acknowledgedNs, reads } = set
+  const { clockUncertaintyNs, readsMayLag, lastReadsNs } = options
   const apartNs = 2 * clockUncertaintyNs
-  const acknowledged = inserts.reduce((sum, { isOk }) => sum + Number(isOk), 0)
-  const knownNs = inserts.map(({ isOk, doneNs }) => (isOk ? doneNs : Infinity))
-  /** When the last telling read that lacks each id began. */
-  const missedNs = inserts.map(() => -Infinity)
-  const lastFoundIn = inserts.map(() => -1)
-  for (const [turn, { isOk, latest, found, dueNs, sentNs, doneNs }] of reads.entries()) {
-    const isTelling = latest || !readsMayLag
-    const isWhole = found.length === acknowledged
-    if (dueNs >= lastReadsNs && !(isOk && isTelling && isWhole)) return undefined
-    if (!isOk) continue
-    for (const id of found) {
-      const at = (table[slotOf(table, inserts, id)] ?? 0) - 1
-      const insert = inserts[at]
-      if (!insert?.isOk || insert.sentNs > doneNs + apartNs || lastFoundIn[at] === turn)
-        return undefined
-      lastFoundIn[at] = turn
-      if (isTelling && doneNs < insert.doneNs) knownNs[at] = Math.min(knownNs[at] ?? 0, doneNs)
-    }
-    if (!isTelling || isWhole) continue
-    for (let at = 0; at < inserts.length; at += 1)
-      if (lastFoundIn[at] !== turn) missedNs[at] = Math.max(missedNs[at] ?? 0, sentNs)
+  if (!noteInserts(set) || !noteReads(set, apartNs, readsMayLag)) return undefined
+  let [acknowledged, present] = [0, 0]
+  for (let at = 0; at < ids.length; at += 1) {
+    if ((missedNs[at] ?? 0) > (knownNs[at] ?? 0) + apartNs) return undefined
+    if (acknowledgedNs[at] !== Infinity) acknowledged += 1
+    if (acknowledgedNs[at] !== Infinity || lastFoundIn[at] !== -1) present += 1
   }
-  return missedNs.some((ns, at) => ns > (knownNs[at] ?? 0) + apartNs) ? undefined : acknowledged
+  const lasts = reads.filter(({ dueNs }) => dueNs >= lastReadsNs)
+  const areWhole = lasts.every(
+    ({ isOk, latest, found }) => isOk && (latest || !readsMayLag) && found.length === present,
+  )
+  return lasts.length > 0 && areWhole ? acknowledged : undefined
 }
 
-/**
- * A hash table with the position of each insert, counted from 1. A `Map` would take most of a verdict's time.
- * Undefined if an id is there twice.
- */
-function tableOf(inserts: NumberedSet['inserts']): number[] | undefined {
-  const table = Array<number>(2 ** (33 - Math.clz32(inserts.length))).fill(0)
-  for (const [at, { id }] of inserts.entries()) {
-    const slot = slotOf(table, inserts, id)
-    if (table[slot] !== 0) return undefined
+/** @returns false if an id is there twice, or if there are too many */
+function noteInserts({ ids, acknowledgedNs }: NumberedSet): boolean {
+  if (ids.length > MOST_INSERTS) return false
+  table.fill(0)
+  for (let at = 0; at < ids.length; at += 1) {
+    const slot = slotOf(ids, ids[at] ?? 0)
+    if (table[slot] !== 0) return false
     table[slot] = at + 1
+    knownNs[at] = acknowledgedNs[at] ?? 0
+    missedNs[at] = -Infinity
+    lastFoundIn[at] = -1
   }
-  return table
+  return true
+}
+
+/** @returns false if a read has found an id twice, or one that could not be there */
+function noteReads(set: NumberedSet, apartNs: number, readsMayLag: boolean | undefined): boolean {
+  const { ids, possibleNs, reads } = set
+  const tells = ({ latest }: NumberedRead): boolean => latest || !readsMayLag
+  let noted: NumberedRead | undefined
+  let turn = -1
+  for (const read of reads) {
+    const { isOk, found, sentNs, doneNs } = read
+    if (!isOk) continue
+    const isTelling = tells(read)
+    // The ids show nothing new if the read before has found the same, has ended earlier, and tells as much.
+    if (noted?.found !== found || noted.doneNs > doneNs || (isTelling && !tells(noted))) {
+      noted = read
+      turn += 1
+      for (const id of found) {
+        const at = (table[slotOf(ids, id)] ?? 0) - 1
+        if (at === -1 || lastFoundIn[at] === turn) return false
+        // With an endless uncertainty of the clocks, a plain comparison would let a failed insert pass.
+        if (!((possibleNs[at] ?? 0) - apartNs <= doneNs)) return false
+        lastFoundIn[at] = turn
+        if (isTelling && doneNs < (knownNs[at] ?? 0)) knownNs[at] = doneNs
+      }
+    }
+    if (!isTelling || found.length === ids.length) continue
+    for (let at = 0; at < ids.length; at += 1)
+      if (lastFoundIn[at] !== turn && sentNs > (missedNs[at] ?? 0)) missedNs[at] = sentNs
+  }
+  return true
 }
 
 /** The slot that has this id, or else the empty one that would get it. */
-function slotOf(table: readonly number[], inserts: NumberedSet['inserts'], id: number): number {
-  const mask = table.length - 1
-  for (let slot = (Math.imul(id, 0x9e_37_79_b1) >>> 16) & mask; ; slot = (slot + 1) & mask) {
+function slotOf(ids: Float64Array, id: number): number {
+  const mask = (1 << SLOT_BITS) - 1
+  for (let slot = Math.imul(id, 0x9e_37_79_b1) >>> (32 - SLOT_BITS); ; slot = (slot + 1) & mask) {
     const entry = table[slot] ?? 0
-    if (entry === 0 || inserts[entry - 1]?.id === id) return slot
+    if (entry === 0 || ids[entry - 1] === id) return slot
   }
 }

@@ -195,7 +195,8 @@ export function p99(sample: Sample, kind: OperationGroup): Figure<Latency> {
   return bounded(sample, (all) => {
     const own = all.filter((operation) => isOf(operation, 'writes') === (kind === 'writes'))
     const groups = Map.groupBy(own, ({ zone, latest }) => `${zone} ${latest}`).values()
-    const zones = [...groups].flatMap((operations) => {
+    const zones = [...groups].flatMap((group) => {
+      const operations = mergedByLatency(group, sample)
       const due = operations.filter(({ dueNs }) => isIn(dueNs, sample))
       const zone = due[0]?.zone
       if (zone === undefined) return []
@@ -215,6 +216,22 @@ export function p99(sample: Sample, kind: OperationGroup): Figure<Latency> {
       slowest: { zone, count, ms },
     }
   })
+}
+
+/** Counts operations with the same latency as one, unless a span begins or ends in their second. A long load has very many. */
+function mergedByLatency(operations: readonly Operation[], span: Span): Operation[] {
+  const inner = {
+    fromNs: Math.ceil(span.fromNs / SECOND_NS) * SECOND_NS,
+    untilNs: Math.floor(span.untilNs / SECOND_NS) * SECOND_NS,
+  }
+  const merged = new Map<number, Counted>()
+  const others: Operation[] = []
+  for (const one of operations) {
+    if ('count' in one && isIn(one.dueNs, inner))
+      merged.getOrInsertComputed(msOf(one), () => ({ ...one, count: 0 })).count += one.count
+    else others.push(one)
+  }
+  return [...merged.values(), ...others]
 }
 
 /** A p99 is within a limit if at most 1 % are slower, so its range comes from the placements for each limit. */

@@ -1,4 +1,3 @@
-import type { NumberedSet } from '../../../base/model/numbered-set.ts'
 import {
   type GivenReceipt,
   type OperationRecord,
@@ -7,7 +6,8 @@ import {
 import { type Agenda, firstDueAt, type Takeover } from '../../workloads/agenda.ts'
 import { withoutRecord } from '../../workloads/complete-history.ts'
 import {
-  forEachId,
+  ID_SPAN,
+  idOf,
   type PackedRows,
   ROW,
   type Shape,
@@ -17,49 +17,10 @@ import {
 } from '../packed-rows.ts'
 import { Bits } from './bits.ts'
 import { BlockFile } from './block-file.ts'
-import type { ClockMap } from './clock-map.ts'
-import { type Counter, OperationTally } from './operation-tally.ts'
+import { BlockSets, type LoggedSet, SETS_IN_A_BLOCK } from './block-sets.ts'
+import { type KnownShape, type RowSource, shapeAt } from './known-shape.ts'
+import { OperationTally } from './operation-tally.ts'
 import { ReceiptHashes } from './receipt-hashes.ts'
-
-/** The process that has written some rows down. */
-export interface RowSource {
-  readonly pod: string
-  readonly clocks: ClockMap
-  readonly incarnation: number
-  readonly startClockNs: number
-}
-
-/** A shape of one source, with all that its rows need. */
-interface KnownShape {
-  readonly number: number
-  readonly shape: Shape
-  readonly source: RowSource
-  readonly count: Counter
-  readonly countAsHit: Counter
-  readonly recorded: Bits
-  readonly written: Bits
-  /** An id's number is that of its sender plus its index. */
-  readonly idBase: number
-  readonly foundBases: readonly number[]
-}
-
-/** The rows of one set. */
-export interface LoggedSet extends NumberedSet {
-  readonly key: string
-  /** Whether its records have more than these numbers show. See `Shape`. */
-  readonly isSpecial: boolean
-  /** On the run's clock. An insert without a record is among them if a read has named its id. */
-  records(): OperationRecord[]
-}
-
-interface GrowingSet {
-  readonly inserts: (NumberedSet['inserts'][number] & { readonly row: number })[]
-  readonly reads: (NumberedSet['reads'][number] & { readonly row: number })[]
-  isSpecial: boolean
-}
-
-/** A client's book has room for all receipts of a block. */
-export const SETS_IN_A_BLOCK = 400
 
 /**
  * The background load of a fleet. It has many millions of operations, so the log counts them, and keeps their
@@ -140,7 +101,13 @@ export class BackgroundLog implements Disposable {
           ? withoutRecord(agenda, index)
           : undefined,
       )
-    for (let index = firstIndex; index < end; index = agenda.after(index)) {
+    const [sharedFrom, sharedUntil] = sharedSpanOf(takeovers)
+    // While a client has only its own slots, it can lack only one of which no client has a record.
+    const skip = (index: number): number => {
+      if (index < sharedFrom) return Math.min(Bits.firstInNone(peers, index), sharedFrom)
+      return index < sharedUntil ? index : Bits.firstInNone(peers, index)
+    }
+    for (let index = skip(firstIndex); index < end; index = skip(agenda.after(index))) {
       if (!isMissing(index)) continue
       if (agenda.has(index, []) && peers.some((peer) => peer.has(index))) continue
       const record = withoutRecord(agenda, index)
@@ -182,78 +149,36 @@ export class BackgroundLog implements Disposable {
   }
 
   /** The sets of a block that have rows. */
-  setsIn(block: number, startRunNs: number): LoggedSet[] {
-    const bytes = this.#file.read(block)
-    const view = viewOf(bytes)
-    const placers: ((ns: number) => number)[] = []
-    const placerOf = ({ number, source }: KnownShape): ((ns: number) => number) =>
-      (placers[number] ??= onRunClock(source, startRunNs))
-    const loads = new Map<string, Map<number, GrowingSet>>()
-    for (let row = 0; row < bytes.length; row += view.getUint32(row + ROW.bytes, true)) {
-      const known = shapeAt(view, row, this.#shapes)
-      const { name, kind, outcome, latest = false, isSpecial = false } = known.shape
-      const set = loads
-        .getOrInsertComputed(name, newSets)
-        .getOrInsertComputed(view.getUint32(row + ROW.set, true), newSet)
-      const place = placerOf(known)
-      const dueNs = view.getFloat64(row + ROW.dueNs, true)
-      const sentNs = place(dueNs + 1e3 * view.getUint32(row + ROW.sentMicros, true))
-      const doneNs = place(dueNs + 1e3 * view.getUint32(row + ROW.doneMicros, true))
-      const isOk = outcome === 'ok'
-      set.isSpecial ||= isSpecial
-      if (kind === 'insert') {
-        const id = known.idBase + view.getUint32(row + ROW.index, true)
-        set.inserts.push({ row, isOk, sentNs, doneNs, id })
-      } else {
-        const found = foundIn(bytes, row, known)
-        set.reads.push({ row, isOk, sentNs, doneNs, dueNs: place(dueNs), latest, found })
-      }
-    }
-    const recordAt = ({ row }: { readonly row: number }): OperationRecord => {
-      const known = shapeAt(view, row, this.#shapes)
-      const [record, place] = [unpackRow(bytes, row, known.shape), placerOf(known)]
-      const { dueNs, sentNs, doneNs } = record
-      return Object.assign(record, {
-        dueNs: place(dueNs),
-        sentNs: place(sentNs),
-        doneNs: place(doneNs),
-      })
-    }
-    return [...loads].flatMap(([name, sets]) =>
-      Array.from(sets, ([number, set]): LoggedSet => {
-        const key = `${name}-${number}`
-        const records = (): OperationRecord[] =>
-          this.#withUnrecorded(key, [...set.inserts, ...set.reads].map(recordAt))
-        return { ...set, key, records }
-      }),
-    )
+  setsIn(block: number, startRunNs: number): Iterable<LoggedSet> {
+    const senders = [...this.#idBases.keys()]
+    return new BlockSets(this.#file.read(block), {
+      shapes: this.#shapes,
+      startRunNs,
+      valueOf: (id) => idOf(id, senders),
+      unrecorded: (key, value) => {
+        const [process = '', index = 0] = splitId(value) ?? []
+        const due = (this.#due.get(process) ?? []).flatMap((dueAt) => dueAt(index) ?? [])
+        return due.filter((one) => one.key === key && one.value === value)
+      },
+    })
   }
 
   [Symbol.dispose](): void {
     this.#file[Symbol.dispose]()
   }
 
-  #withUnrecorded(key: string, records: readonly OperationRecord[]): OperationRecord[] {
-    const named = new Set<string>()
-    for (const { found = [] } of records) for (const { value } of found) named.add(value)
-    for (const { value = '' } of records) named.delete(value)
-    const unrecorded = [...named].flatMap((value) => {
-      const [process = '', index = 0] = splitId(value) ?? []
-      const due = (this.#due.get(process) ?? []).flatMap((dueAt) => dueAt(index) ?? [])
-      return due.filter((one) => one.key === key && one.value === value)
-    })
-    return [...records, ...unrecorded]
-  }
-
   #know(shape: Shape, source: RowSource): KnownShape {
     const text = JSON.stringify([source.pod, source.incarnation, source.startClockNs, shape])
     const baseOf = (sender: string): number =>
-      this.#idBases.getOrInsert(sender, this.#idBases.size * 2 ** 32)
+      this.#idBases.getOrInsert(sender, this.#idBases.size * ID_SPAN)
     return this.#shapesByText.getOrInsertComputed(text, () => {
       const known = {
         number: this.#shapes.length,
         shape,
         source,
+        isInsert: shape.kind === 'insert',
+        outcome: shape.outcome,
+        isSpecial: shape.isSpecial ?? false,
         count: this.tally.counterOf(shape),
         countAsHit: this.tally.counterOf(shape, true),
         recorded: this.#recordedBy(shape.process),
@@ -279,34 +204,9 @@ function blockOf(set: number): number {
   return Math.floor(set / SETS_IN_A_BLOCK)
 }
 
-function shapeAt(view: DataView, row: number, shapes: readonly KnownShape[]): KnownShape {
-  const known = shapes[view.getUint32(row + ROW.shape, true)]
-  if (known && view.getUint32(row + ROW.bytes, true) >= ROW.ids) return known
-  throw new RangeError('A row of the background load is damaged.')
-}
-
-function foundIn(bytes: Buffer, row: number, { foundBases }: KnownShape): number[] {
-  const found: number[] = []
-  forEachId(bytes, row, foundBases.length, (sender, index) => {
-    found.push((foundBases[sender] ?? 0) + index)
-  })
-  return found
-}
-
-/** The clock of a process that was never asked for its time is taken for right, as in `ChunkReader.records`. */
-function onRunClock(
-  { clocks, incarnation, startClockNs }: RowSource,
-  startRunNs: number,
-): (ns: number) => number {
-  if (!clocks.knows(incarnation)) return (ns) => ns
-  const toRunNs = clocks.converterOf(incarnation)
-  return (ns) => Math.round(toRunNs(ns + startClockNs) - startRunNs)
-}
-
-function newSets(): Map<number, GrowingSet> {
-  return new Map()
-}
-
-function newSet(): GrowingSet {
-  return { inserts: [], reads: [], isSpecial: false }
+/** The indexes outside of which a client has stood in for nobody. */
+function sharedSpanOf(takeovers: readonly Takeover[]): [from: number, until: number] {
+  const starts = takeovers.flatMap(({ fromIndex, away }) => (away.length > 0 ? fromIndex : []))
+  const last = takeovers.at(-1)
+  return [Math.min(...starts), last?.away.length === 0 ? last.fromIndex : Infinity]
 }

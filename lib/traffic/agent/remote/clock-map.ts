@@ -59,23 +59,24 @@ export class ClockMap {
     }
   }
 
-  /** Makes a function that gives the times of `toRun`, and is fast enough for millions. It knows no later comparison. */
-  converterOf(incarnation: number): (clockNs: number) => number {
-    let [fromNs, untilNs, anchorNs, runNs, slope] = [Infinity, Infinity, 0, 0, 1]
-    return (clockNs) => {
-      if (clockNs < fromNs || clockNs > untilNs) {
-        const { before, after } = this.#around(incarnation, clockNs)
-        fromNs = before?.clockNs ?? -Infinity
-        untilNs = after?.clockNs ?? Infinity
-        anchorNs = clockNs
-        ;({ runNs } = this.toRun(incarnation, clockNs))
-        slope =
-          before && after && before !== after
-            ? (after.runNs - before.runNs) / (untilNs - fromNs)
-            : 1
-      }
-      return runNs + (clockNs - anchorNs) * slope
-    }
+  /**
+   * Converts one process's times since the workload's start as `toRun` does, but fast enough for millions. It knows no
+   * later comparison. A clock that was never compared is taken for right, as in `ChunkReader.records`.
+   */
+  converterOf(
+    { incarnation, startClockNs }: { readonly incarnation: number; readonly startClockNs: number },
+    startRunNs: number,
+  ): ClockConverter {
+    return new ClockConverter((ns) => {
+      if (!this.knows(incarnation))
+        return { fromNs: -Infinity, untilNs: Infinity, ns, runNs: ns, slope: 1 }
+      const { before, after } = this.#around(incarnation, ns + startClockNs)
+      const [fromNs, untilNs] = [before?.clockNs ?? -Infinity, after?.clockNs ?? Infinity]
+      const slope =
+        before && after && before !== after ? (after.runNs - before.runNs) / (untilNs - fromNs) : 1
+      const runNs = this.toRun(incarnation, ns + startClockNs).runNs - startRunNs
+      return { fromNs: fromNs - startClockNs, untilNs: untilNs - startClockNs, ns, runNs, slope }
+    })
   }
 
   /**
@@ -100,5 +101,31 @@ export class ClockMap {
       before: samples.findLast((sample) => sample.clockNs <= clockNs),
       after: samples.find((sample) => sample.clockNs >= clockNs),
     }
+  }
+}
+
+/** A stretch of a clock with an even drift, and one moment in it on both clocks. */
+interface Stretch {
+  readonly fromNs: number
+  readonly untilNs: number
+  readonly ns: number
+  readonly runNs: number
+  readonly slope: number
+}
+
+/** See `ClockMap.converterOf`. */
+export class ClockConverter {
+  readonly #stretchAt: (ns: number) => Stretch
+  #stretch: Stretch
+
+  constructor(stretchAt: (ns: number) => Stretch) {
+    this.#stretchAt = stretchAt
+    this.#stretch = stretchAt(0)
+  }
+
+  convert(ns: number): number {
+    if (ns < this.#stretch.fromNs || ns > this.#stretch.untilNs) this.#stretch = this.#stretchAt(ns)
+    const stretch = this.#stretch
+    return Math.round(stretch.runNs + (ns - stretch.ns) * stretch.slope)
   }
 }

@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto'
 import { promisify } from 'node:util'
-import { gzip } from 'node:zlib'
+import { constants, gzip } from 'node:zlib'
 import type { GivenReceipt } from '../../../base/model/operation.ts'
 import type { Orders } from '../../workloads/agenda.ts'
 import { type OperationAccess, SCHEMA_CHANGE_MS } from '../../driver/client/access.ts'
@@ -93,7 +93,9 @@ export class RemoteAgent {
   async load(orders: Orders, database: OperationAccess): Promise<void> {
     const text = JSON.stringify(orders)
     const digest = createHash('sha256').update(text).digest('hex')
-    const packed = (await promisify(gzip)(text)).toString('base64')
+    const packed = (await promisify(gzip)(text, { level: constants.Z_BEST_SPEED })).toString(
+      'base64',
+    )
     const pieces = Math.ceil(packed.length / PIECE_CHARACTERS)
     for (let index = 0; index < pieces; index += 1) {
       const from = index * PIECE_CHARACTERS
