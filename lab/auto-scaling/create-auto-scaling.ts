@@ -15,6 +15,7 @@ import { DEFAULT_LATENCY_MS, type LatencyTable } from './latency.ts'
 import { reconcile } from './reconcile.ts'
 import { type GroupStatus, statusOf } from './status.ts'
 import { waitInService } from './wait-in-service.ts'
+import { shiftGroups } from './zonal-shift.ts'
 
 export interface AutoScalingOptions {
   readonly region: string
@@ -41,6 +42,8 @@ export interface AutoScaling {
    * replaces the failed instance.
    */
   inService(groupName: string, timeoutMs: number): Promise<void>
+  /** Begins or ends a zonal shift away from a zone. */
+  shift(zone: string, isShifted: boolean): void
   /** All groups, as plain data. */
   snapshot(): readonly GroupStatus[]
   /** Ends all work in progress. */
@@ -65,6 +68,7 @@ export function createAutoScaling(options: AutoScalingOptions): AutoScaling {
     }),
     createGroup: (group) => createGroup(context, group),
     inService: (name, timeoutMs) => waitInService(context, name, timeoutMs),
+    shift: (zone, isShifted) => shiftGroups(context, zone, isShifted),
     snapshot: () => [...context.groups.values()].map(statusOf),
     async close() {
       unsubscribe()

@@ -11,6 +11,7 @@ import { IMAGES_ON_DEMAND } from '../artifacts/recipe-names.ts'
 import { releaseOf } from '../artifacts/kubernetes-packages.ts'
 import { type BootEvent, EC2_TRAITS, type Ec2Trait } from '../daemon/config.ts'
 import { launchDaemon } from '../daemon/launch.ts'
+import { CLUSTER_ARN } from '../daemon/nodegroup.ts'
 import { liveDaemon, removeLab } from '../daemon/remains.ts'
 import { LAB_CREDENTIALS, RESTRICTED_CREDENTIALS } from '../cluster/control-plane.ts'
 import { DEFAULT_INSTANCE_TYPE } from '../ec2/instances/instance-types.ts'
@@ -88,6 +89,7 @@ export const labAccess = z.object({
   context: z.string(),
   region: z.string(),
   ec2Endpoint: z.string(),
+  clusterArn: z.string(),
   accessKeyId: z.string(),
   secretAccessKey: z.string(),
   logs: z.string(),
@@ -273,6 +275,7 @@ function accessTo(
     context: `zonefall-lab-${paths.name}`,
     region: REGION,
     ec2Endpoint: `http://127.0.0.1:${ec2Port}`,
+    clusterArn: CLUSTER_ARN,
     ...(lab.iamPolicy === undefined ? LAB_CREDENTIALS : RESTRICTED_CREDENTIALS),
     logs: paths.logs,
     control: paths.control,

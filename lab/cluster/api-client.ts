@@ -29,6 +29,15 @@ class ApiServerError extends Error {
   }
 }
 
+/** Waits for a change of an object that somebody may have deleted. */
+export async function unlessGone(change: Promise<void>): Promise<void> {
+  try {
+    await change
+  } catch (error) {
+    if (!(error instanceof ApiServerError && error.status === 404)) throw error
+  }
+}
+
 /**
  * The few parts of the Kubernetes API that the daemon needs, on plain HTTPS. The whole client
  * library would cost 40 MB and half a second of every boot.
@@ -53,6 +62,10 @@ export class ApiClient {
 
   async delete(path: string): Promise<void> {
     await this.#call('DELETE', path)
+  }
+
+  async patch(path: string, changes: object): Promise<void> {
+    await this.#call('PATCH', path, 'application/merge-patch+json', JSON.stringify(changes))
   }
 
   /** Creates the object or changes it to this state, by a server-side apply. */
@@ -110,6 +123,7 @@ const CLUSTER_SCOPED = new Set([
   'StorageClass',
   'PriorityClass',
   'CustomResourceDefinition',
+  'MutatingWebhookConfiguration',
   'NodePool',
   'NodeClass',
   'EC2NodeClass',

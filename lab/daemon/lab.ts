@@ -46,9 +46,10 @@ import { createScheduler } from '../scheduler/create-scheduler.ts'
 import { keepDoing } from '../std/keep-doing.ts'
 import type { Death } from '../std/death.ts'
 import type { LabPaths } from '../std/paths.ts'
+import { startZonalShifts } from '../zonal-shift/start-zonal-shifts.ts'
 import { accessKeys } from './access-keys.ts'
 import { type DaemonConfig, DESCRIPTORS, ROLES } from './config.ts'
-import { CLUSTER_NAME, nodegroup, labelsOfNode, taintsOfNode } from './nodegroup.ts'
+import { CLUSTER_ARN, CLUSTER_NAME, nodegroup, labelsOfNode, taintsOfNode } from './nodegroup.ts'
 
 const EC2_PORT = 8000
 const REGISTRY_PORT = 5000
@@ -223,7 +224,8 @@ export class Lab {
       seed: config.seed,
       eventLog,
     })
-    for (const { service } of [scaling, scheduler, fis]) ec2.addService(service)
+    const arc = await startZonalShifts(CLUSTER_ARN, zones, plane, scaling)
+    for (const { service } of [scaling, scheduler, fis, arc]) ec2.addService(service)
     ec2.addService(createIam({ accountId: ACCOUNT_ID, roles }))
     ec2.addService(createKms(ACCOUNT_ID))
     const version = releaseOf(this.config.kubernetes)
@@ -388,9 +390,7 @@ export class Lab {
       'system:masters',
       `https://127.0.0.1:${this.config.ports.apiServer}`,
       // Without a node, only this name tells the region and the cluster.
-      this.config.shape.karpenter === 'auto-mode'
-        ? `arn:aws:eks:${REGION}:${ACCOUNT_ID}:cluster/${CLUSTER_NAME}`
-        : undefined,
+      this.config.shape.karpenter === 'auto-mode' ? CLUSTER_ARN : undefined,
     )
     await writeFile(this.paths.kubeconfig, kubeconfig, { mode: 0o600 })
     await chmod(this.paths.kubeconfig, 0o600)

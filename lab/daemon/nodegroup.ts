@@ -8,10 +8,11 @@ import type { GroupOptions } from '../auto-scaling/create-group.ts'
 import type { GroupStatus } from '../auto-scaling/status.ts'
 import { NODE_IMAGE } from '../cluster/node-image.ts'
 import type { MachineSpec } from '../ec2/backend.ts'
-import type { LabZone } from '../network/vpc.ts'
+import { ACCOUNT_ID, type LabZone, REGION } from '../network/vpc.ts'
 
 /** The cluster's name in the nodes' tags and in the cloud controller's configuration. */
 export const CLUSTER_NAME = 'zonefall-lab'
+export const CLUSTER_ARN = `arn:aws:eks:${REGION}:${ACCOUNT_ID}:cluster/${CLUSTER_NAME}`
 const nameOf = (index: number): string => (index === 0 ? 'zonefall' : `zonefall-${index + 1}`)
 
 /** The labels that a node gets from its zone and its pool. */

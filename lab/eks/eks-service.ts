@@ -178,6 +178,7 @@ function clusterView(cluster: EksCluster, arn: string): JsonObject {
     certificateAuthority: { data: Buffer.from(caCertificate).toString('base64') },
     tags: {},
     health: { issues: [] },
+    zonalShiftConfig: { enabled: true },
     computeConfig: cluster.isAutoMode
       ? { enabled: true, nodePools: ['general-purpose', 'system'] }
       : { enabled: false, nodePools: [] },

@@ -223,6 +223,7 @@ const APIS: Readonly<Record<PlannedCall['api'], string>> = {
   autoscaling: 'Auto Scaling',
   scheduler: 'EventBridge Scheduler',
   fis: 'AWS FIS',
+  'arc-zonal-shift': 'ARC',
   lab: 'the lab',
 }
 

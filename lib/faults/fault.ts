@@ -82,9 +82,9 @@ export interface Observation {
 /**
  * How many nodes a fault may hit at once, its healing included. `pods`: none, only pods that the
  * run made. `node`: one. `zone`: all of a zone. `zones`: all of several zones, perhaps of every
- * zone.
+ * zone. `cluster`: all of a zone, also those out of scope and those that join it later.
  */
-export type FaultReach = 'pods' | 'node' | 'zone' | 'zones'
+export type FaultReach = 'pods' | 'node' | 'zone' | 'zones' | 'cluster'
 
 /** The kinds of objects that a fault's calls change. */
 export type CallTarget =
@@ -99,6 +99,8 @@ export type CallTarget =
   | 'acls'
   /** Zones, if their launches can be made to fail. */
   | 'capacity'
+  /** The EKS cluster as a whole. */
+  | 'cluster'
   /** Objects that the run made before. */
   | 'made'
 

@@ -19,6 +19,7 @@ export function nodesHit(faults: readonly FaultName[], zoneSizes: readonly numbe
     pods: 0,
     node: Math.min(1, largest),
     zone: largest,
+    cluster: largest,
     zones: zoneSizes.reduce((sum, size) => sum + size, 0),
   }
   return Math.max(0, ...faults.map((fault) => counts[faultNamed(fault).reach]))

@@ -2,7 +2,7 @@ import type { CatchUp } from '../base/model/catch-up.ts'
 import type { Downtime, FaultNumbers } from '../base/model/fault-numbers.ts'
 import type { Headroom } from '../base/model/headroom.ts'
 import type { ScenarioResult } from '../base/model/scenario.ts'
-import { type Interruption, isSickZone, trialName } from '../base/model/zone-trial.ts'
+import { type Interruption, trialName, troubleOf } from '../base/model/zone-trial.ts'
 import { outageOf } from '../base/wording/outage-text.ts'
 import { measured } from './fault-summary.ts'
 
@@ -19,7 +19,7 @@ export interface MeasuredFault {
   /** The trial's name, or the scenario's id. */
   readonly name: string
   /** Set for a trial that is not the plain loss of a zone. */
-  readonly kind?: 'sick zone' | 'second failure' | undefined
+  readonly kind?: 'sick zone' | 'zonal shift' | 'second failure' | undefined
   /** Set if no limit applied to its downtime. */
   readonly hasNoLimit?: true | undefined
   readonly database: ClientFigures
@@ -46,7 +46,7 @@ export function measuredFaults(result: ScenarioResult): MeasuredFault[] {
   return [
     {
       name,
-      kind: isSickZone(trial) ? 'sick zone' : trial.secondFailure && 'second failure',
+      kind: troubleOf(trial) ?? (trial.secondFailure && 'second failure'),
       hasNoLimit: trial.hasNoLimit,
       database: clientFigures(trial),
       application: trial.application && clientFigures(trial.application),

@@ -12,6 +12,7 @@ const KINDS = ['writes', 'reads'] as const
 const LEADS = [
   [undefined, ''],
   ['second failure', 'With a second failure: '],
+  ['zonal shift', 'In a zonal shift: '],
   ['sick zone', 'In a sick zone: '],
 ] as const
 

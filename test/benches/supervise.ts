@@ -5,13 +5,14 @@ import { exit } from '../../lib/base/std/exit.ts'
 import { eksTarget } from '../../lib/cluster/targets/eks.ts'
 import { kubeconfigTarget } from '../../lib/cluster/targets/kubeconfig.ts'
 import { labTarget } from '../../lib/cluster/targets/lab.ts'
-import type { Target } from '../../lib/cluster/targets/target.ts'
+import type { StartedTarget, Target } from '../../lib/cluster/targets/target.ts'
 import { collectScenarios } from '../../lib/runner/project/collect.ts'
 import { Interrupts } from '../../lib/runner/supervisor/interrupts.ts'
 import { runOptionsSchema } from '../../lib/runner/run/records.ts'
 import { selectScenarios } from '../../lib/runner/project/select.ts'
 import { superviseRun } from '../../lib/runner/supervisor/supervisor.ts'
 import { createOwnNamespace } from './own-namespace.ts'
+import { LAB } from './restricted-access.ts'
 import '../setup.ts'
 
 /**
@@ -64,5 +65,13 @@ async function unguarded(
   const make = process.env['AWS_REGION'] === undefined ? kubeconfigTarget : eksTarget
   const { rules: _rules, ...target } = await make(options)
   await createOwnNamespace(await Cluster.connect(options))
-  return target
+  return { ...target, start: async (how) => withClusterArn(await target.start(how)) }
+}
+
+/** A guarded run learns the ARN from its preflight. */
+function withClusterArn(started: StartedTarget): StartedTarget {
+  const { aws } = started.description
+  if (!aws) return started
+  const clusterArn = `arn:aws:eks:${LAB.region}:${LAB.accountId}:cluster/${LAB.clusterName}`
+  return { ...started, description: { ...started.description, aws: { ...aws, clusterArn } } }
 }

@@ -35,7 +35,7 @@ const COPY_FAULTS = 'cp "$SUITE"/scenarios/valkey/* scenarios/valkey/'
 const FAULTS: readonly Case[] = [
   {
     name: 'every-fault',
-    minutes: 31,
+    minutes: 33,
     lines: [COPY_FAULTS, run(`valkey/every-fault --hold ${HOLD_SECONDS}s`)],
     shows: ['driver:valkey', ...FAULT_NAMES.map((name) => `fault:${name}`)],
   },
@@ -92,9 +92,9 @@ const EXAMPLES: readonly Case[] = [
   },
   {
     name: 'etcd-scenarios',
-    minutes: 5,
-    lines: [run(`etcd/delay etcd/drain etcd/rollout --hold ${HOLD_SECONDS}s`)],
-    shows: ['driver:etcd', ...examples('scenarios/etcd', 'delay', 'drain', 'rollout')],
+    minutes: 7,
+    lines: [run(`etcd/delay etcd/drain etcd/rollout etcd/shift --hold ${HOLD_SECONDS}s`)],
+    shows: ['driver:etcd', ...examples('scenarios/etcd', 'delay', 'drain', 'rollout', 'shift')],
   },
   {
     name: 'network-policy',
@@ -202,6 +202,12 @@ const TRIALS: readonly Case[] = [
       ...['packet-loss', 'link-cut', 'hung-volumes'].map((name) => `trial:sickZone/${name}`),
       ...['restart', 'empty-disks'].map((name) => `trial:secondFailure/${name}`),
     ],
+  },
+  {
+    name: 'zonal-shift',
+    minutes: 3,
+    lines: [run('etcd/each-zone/zonal-shift --zonal-shift')],
+    shows: ['trial:zonalShift/zonal-shift'],
   },
 ]
 

@@ -73,6 +73,7 @@ describe('once its owner has applied what init wrote', () => {
     expect(data?.['faults']).toContain('zone-link-cut')
     // Only the lab has these faults.
     expect(data?.['faults']).not.toMatch(/zone-delay|capacity-outage/)
+    expect(data?.['faults']).not.toContain('zonal-shift')
   })
 
   test('the doctor has nothing against it', async () => {

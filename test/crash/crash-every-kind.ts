@@ -14,7 +14,7 @@ import { podIn } from '../benches/probe-zones.ts'
 
 /** The kinds of undo that the crash test leaves due, in alphabetical order. */
 export const TRIED_UNDOS = Object.entries(UNDO_EXAMPLES)
-  .flatMap(([kind, example]) => (example === 'none' ? [] : kind))
+  .flatMap(([kind, example]) => (example === 'none' || example === 'alone' ? [] : kind))
   .toSorted()
 
 /**

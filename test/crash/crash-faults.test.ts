@@ -7,7 +7,9 @@ const callsOf = (faults: typeof SINGLE_FAULTS) =>
 const models = SINGLE_FAULTS.filter((name) => name in OWN_UNDOS)
 
 test('some fault is crashed around each kind of undo that a fault has', () => {
-  const ofFaults = Object.entries(UNDO_EXAMPLES).filter(([, one]) => typeof one !== 'string')
+  const ofFaults = Object.entries(UNDO_EXAMPLES).filter(
+    ([, one]) => typeof one !== 'string' || one === 'alone',
+  )
   expect(ofFaults.length).toBeGreaterThan(10)
   expect(Object.values(OWN_UNDOS).flat()).toEqual(
     expect.arrayContaining(ofFaults.map(([kind]) => kind)),

@@ -44,6 +44,7 @@ export const OWN_UNDOS: Readonly<Partial<Record<CrashFaultName, readonly Undo['k
   'zone-partition': ['delete-acl', 'restore-acl-association'],
   'capacity-outage': ['restore-capacity', 'terminate-launched'],
   'zone-packet-loss': ['delete-object', 'thaw-nodes'],
+  'zonal-shift': ['cancel-zonal-shift'],
   'patch-object': ['restore-fields'],
   [FROZEN]: ['thaw-nodes'],
   [ISOLATED]: ['thaw-nodes'],

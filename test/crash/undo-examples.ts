@@ -12,9 +12,10 @@ type CrashZone = 'kept' | 'dark' | 'ended'
 /**
  * The fault that leaves a change in the crash test, and the zone where it does. `by hand`:
  * `crash-every-kind.ts` makes the change. `none`: only deployments and users' own machines have
- * such changes, and the crash test has neither.
+ * such changes, and the crash test has neither. `alone`: its fault takes a minute and would end the
+ * others' cordons, so it is crashed only by itself.
  */
-type Example = { readonly fault: AnyFault; readonly zone: CrashZone } | 'by hand' | 'none'
+type Example = { readonly fault: AnyFault; readonly zone: CrashZone } | 'by hand' | 'alone' | 'none'
 
 /** An example for each kind of undo. In each zone, the faults are caused in this order. */
 export const UNDO_EXAMPLES: Readonly<Record<Undo['kind'], Example>> = {
@@ -32,6 +33,7 @@ export const UNDO_EXAMPLES: Readonly<Record<Undo['kind'], Example>> = {
   'delete-acl': { fault: FAULTS['zone-partition'], zone: 'kept' },
   'await-replacement': { fault: FAULTS['terminate-instance'], zone: 'ended' },
   'stop-experiment': { fault: FAULTS['stall-volume'], zone: 'dark' },
+  'cancel-zonal-shift': 'alone',
   'start-instances': { fault: FAULTS['power-cut'], zone: 'dark' },
   'resume-processes': { fault: FAULTS['power-cut'], zone: 'dark' },
   'delete-schedule': { fault: FAULTS['power-cut'], zone: 'dark' },

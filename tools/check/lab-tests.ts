@@ -148,6 +148,7 @@ export const SECONDS: Readonly<Record<string, number>> = {
   'test/runs/isolated-zone.long.lab.test.ts': 720,
   'test/runs/printed-command.long.lab.test.ts': 1110,
   'test/runs/sick-zone.long.lab.test.ts': 780,
+  'test/runs/zonal-shift.long.lab.test.ts': 130,
   'test/runs/slow-faults.long.lab.test.ts': 150,
   'test/runs/authors-slips.long.lab.test.ts': 220,
   'test/runs/switchover.long.lab.test.ts': 900,

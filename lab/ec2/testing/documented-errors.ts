@@ -61,6 +61,13 @@ const CODES: Readonly<Record<string, ReadonlySet<string>>> = {
       ServiceQuotaExceededException ThrottlingException ValidationException
     `),
   ),
+  // ARC's zonal shift, API reference, the errors of each action.
+  'arc-zonal-shift': new Set(
+    words(`
+      AccessDeniedException ConflictException ResourceNotFoundException ThrottlingException
+      ValidationException
+    `),
+  ),
   // KMS, API reference, "Common Errors" and the errors of each action.
   kms: new Set(words('AccessDeniedException DryRunOperationException ValidationException')),
   // EventBridge Scheduler, API reference, "Common Errors" and the errors of each action.

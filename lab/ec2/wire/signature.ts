@@ -18,7 +18,7 @@ export interface SignedRequest {
 const MAX_SKEW_MS = 15 * 60_000
 
 const HEADER =
-  /^AWS4-HMAC-SHA256 Credential=([^/,]+)\/(\d{8})\/([\w-]+)\/(\w+)\/aws4_request, *SignedHeaders=([^,]+), *Signature=([0-9a-f]{64})$/
+  /^AWS4-HMAC-SHA256 Credential=([^/,]+)\/(\d{8})\/([\w-]+)\/([\w-]+)\/aws4_request, *SignedHeaders=([^,]+), *Signature=([0-9a-f]{64})$/
 
 /** The key and the service that a request's signature names. Neither is checked. */
 export function scopeOf(headers: IncomingHttpHeaders): {

@@ -20,6 +20,12 @@ const SERVICES = [
   { name: 'eks', path: '/clusters', sdk: '@aws-sdk/client-eks', message: 'message' },
   { name: 'scheduler', path: '/schedules', sdk: '@aws-sdk/client-scheduler', message: 'Message' },
   { name: 'kms', path: '/TrentService.', sdk: '@aws-sdk/client-kms', message: 'message' },
+  ...['/managedresources', '/zonalshifts'].map((path) => ({
+    name: 'arc-zonal-shift',
+    path,
+    sdk: '@aws-sdk/client-arc-zonal-shift' as const,
+    message: 'message',
+  })),
 ] as const
 const models = new Map<string, Promise<AwsModel>>()
 

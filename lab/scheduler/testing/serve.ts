@@ -6,6 +6,7 @@ import { createFis } from '../../fis/create-fis.ts'
 import { createAuthorize } from '../../iam/authorize.ts'
 import { parsePolicy } from '../../iam/policy.ts'
 import { exit } from '../../std/exit.ts'
+import { createArc } from '../../zonal-shift/arc-service.ts'
 import { ACCOUNT, startScheduler } from './start-scheduler.ts'
 
 /**
@@ -50,6 +51,8 @@ const cluster = {
   serviceCidr: '10.100.0.0/16',
 }
 ec2.addService(createEks({ region, accountId: ACCOUNT, groups: () => [], cluster }))
+const clusterArn = `arn:aws:eks:${region}:${ACCOUNT}:cluster/${cluster.name}`
+ec2.addService(createArc({ accountId: ACCOUNT, clusterArn, zones: ZONES, clock }).service)
 console.log(JSON.stringify({ url, nowMs: clock.now() }))
 for await (const line of createInterface({ input: process.stdin })) {
   if (line.startsWith('i-')) ec2.attachInterface(line)

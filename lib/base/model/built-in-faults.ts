@@ -301,6 +301,16 @@ const DECLARATIONS = {
     state: 'slowed down',
     heal: 'end the delay',
   },
+  'zonal-shift': {
+    method: 'shiftZone',
+    takes: [zone],
+    options: {},
+    targets: ['lab', 'eks'],
+    breaks: 'other',
+    mustBeNamed: true,
+    state: 'shifted away from',
+    heal: 'cancel the shift',
+  },
   'patch-object': {
     method: 'inject',
     takes: [objectWith('name', 'a fault that defineFault() has returned')],

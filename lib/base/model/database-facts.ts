@@ -61,7 +61,7 @@ export interface ScenarioScope {
  * in a name stands for letters that are drawn when the object is made.
  */
 export type ChangingCall = readonly [
-  api: 'kubernetes' | 'ec2' | 'autoscaling' | 'scheduler' | 'fis' | 'lab',
+  api: 'kubernetes' | 'ec2' | 'autoscaling' | 'scheduler' | 'fis' | 'arc-zonal-shift' | 'lab',
   call: string,
   targets: readonly string[],
 ]

@@ -131,6 +131,13 @@ export const undoSchema = z.discriminatedUnion('kind', [
   z.object({ kind: z.literal('delete-schedule'), name: z.string() }),
   /** Stops the experiment of AWS FIS with this token, and deletes its template. */
   z.object({ kind: z.literal('stop-experiment'), token: z.string() }),
+  /** Cancels the cluster's zonal shift with this comment. Done when EKS has opened the zone again. */
+  z.object({
+    kind: z.literal('cancel-zonal-shift'),
+    clusterArn: z.string(),
+    comment: z.string(),
+    zone: z.string(),
+  }),
   /** Deletes the snapshots and volumes that were made as copies with this token. */
   z.object({ kind: z.literal('delete-copies'), token: z.string() }),
   /** Restarts databases outside Kubernetes that were drained and have not served since. */

@@ -139,6 +139,8 @@ export const runOptionsSchema = z.object({
   }),
   /** The zone test also has the trials of a sick zone. */
   sickZone: option(switchOn(), { flag: TRIAL_KINDS.sickZone.flag.name, sameIn: ['resume'] }),
+  /** The zone test also has a zonal shift. */
+  zonalShift: option(switchOn(), { flag: TRIAL_KINDS.zonalShift.flag.name, sameIn: ['resume'] }),
   /** The zone test also has the trials with a second failure. */
   secondFailure: option(switchOn(), {
     flag: TRIAL_KINDS.secondFailure.flag.name,

@@ -58,6 +58,8 @@ export const awsAccessSchema = z.object({
    * the lab, and in older runs.
    */
   account: z.string().exactOptional(),
+  /** The ARN of the EKS cluster. On a shared one, it is known once the preflight has checked it. */
+  clusterArn: z.string().exactOptional(),
   /** The greatest possible age of EC2's answers; by default the budget `ec2Behind`. */
   answersBehindMs: z.number().exactOptional(),
 })

@@ -93,6 +93,22 @@ export const TRIAL_KINDS = {
       notTried: 'Packet loss, a cut between two zones, and hung volumes. --sick-zone adds them.',
     },
   },
+  zonalShift: {
+    trials: [
+      {
+        name: 'zonal-shift',
+        title: 'the database survives a zonal shift away from one zone',
+        faults: ['zonal-shift'],
+      },
+    ],
+    planned: "It also shifts the whole cluster away from one zone: the primary's, if there is one.",
+    flag: {
+      option: 'zonalShift',
+      name: '--zonal-shift',
+      help: "also try AWS's zonal shift, which hits the whole cluster",
+      notTried: 'A zonal shift. --zonal-shift adds it.',
+    },
+  },
   secondFailure: {
     trials: [
       {

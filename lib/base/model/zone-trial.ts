@@ -84,11 +84,27 @@ export const TRIAL_FAULTS = {
   'zone-packet-loss': 'packet loss',
   'zone-link-cut': 'link cut',
   'zone-volume-stall': 'hung volumes',
+  'zonal-shift': 'zonal shift',
 } as const
 
-/** Whether the zone only works badly, and its nodes stay Ready. */
+/** Whether the zone only works badly or is avoided, and its nodes stay Ready. */
 export function isSickZone({ fault }: Pick<ZoneTrial, 'fault'>): boolean {
   return fault !== 'zone-outage' && fault !== 'zone-partition'
+}
+
+/** What a trial did to its zone, for the answer: "does not survive a …". */
+export function troubleOf(
+  trial: Pick<ZoneTrial, 'fault'>,
+): 'zonal shift' | 'sick zone' | undefined {
+  if (!isSickZone(trial)) return undefined
+  return trial.fault === 'zonal-shift' ? 'zonal shift' : 'sick zone'
+}
+
+/** What these trials have in common, if none of them has lost its zone: `a sick zone or a zonal shift`. */
+export function troublesText(trials: readonly Pick<ZoneTrial, 'fault'>[]): string | undefined {
+  const troubles = new Set(trials.map((trial) => troubleOf(trial)))
+  if (troubles.size === 0 || troubles.has(undefined)) return undefined
+  return [...troubles].map((trouble) => `a ${trouble}`).join(' or ')
 }
 
 /** What else goes wrong during an outage. */
@@ -136,6 +152,7 @@ export const zoneTrialSchema = z.object({
     'zone-packet-loss',
     'zone-link-cut',
     'zone-volume-stall',
+    'zonal-shift',
   ]),
   /** The zone at the other end of a link cut. */
   towards: z.string().exactOptional(),

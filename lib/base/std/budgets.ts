@@ -109,6 +109,12 @@ export const BUDGETS = {
   experimentSeen: 120_000,
   /** An experiment of AWS FIS has ended after the call that stops it. */
   experimentEnded: 120_000,
+  /** The time that EKS needs between two operations on zonal shifts. */
+  zonalShiftPause: 60_000,
+  /** EKS has cordoned a shifted zone, and changed the Services. It polls for shifts. */
+  zonalShiftSeen: 300_000,
+  /** EKS has taken that back. One public report has seen it take 24 minutes. */
+  zonalShiftEnded: 1_500_000,
   /** The time for which an eviction is repeated while a disruption budget refuses it. */
   eviction: 30_000,
   /** A container started again, or a signal's effect on a process seen. */

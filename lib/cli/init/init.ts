@@ -249,7 +249,11 @@ function consentFor(
 function consentedFaults(database: ExistingDatabase | undefined): FaultName[] {
   return database
     ? ['zone-outage', 'zone-partition']
-    : FAULT_NAMES.filter((fault) => declarationOf(fault).targets.some((kind) => kind !== 'lab'))
+    : // A zonal shift goes beyond the node groups of the consent, so only its owner may add that.
+      FAULT_NAMES.filter(
+        (fault) =>
+          fault !== 'zonal-shift' && declarationOf(fault).targets.some((kind) => kind !== 'lab'),
+      )
 }
 
 function accountFiles(account: AccountSetup, role: string): Record<string, string> {

@@ -4,6 +4,7 @@ import { type AutoScaling, connectAutoScaling } from './auto-scaling.ts'
 import { connectEc2, type Ec2 } from './ec2.ts'
 import { connectFis, type Fis } from './fis.ts'
 import { connectScheduler, type Scheduler } from './scheduler.ts'
+import { connectZonalShifts, type ZonalShifts } from './zonal-shifts.ts'
 
 /** One account in one region. Each service's client is made when it is first asked for. */
 export class Aws {
@@ -12,6 +13,7 @@ export class Aws {
   #autoScaling: Promise<AutoScaling> | undefined
   #scheduler: Promise<Scheduler> | undefined
   #fis: Promise<Fis> | undefined
+  #zonalShifts: Promise<ZonalShifts> | undefined
 
   constructor(access: AwsAccess) {
     this.#access = access
@@ -19,9 +21,13 @@ export class Aws {
 
   /** Whether anybody has asked for a service since it was made or closed. */
   get isUsed(): boolean {
-    return [this.#ec2, this.#autoScaling, this.#scheduler, this.#fis].some(
+    return [this.#ec2, this.#autoScaling, this.#scheduler, this.#fis, this.#zonalShifts].some(
       (one) => one !== undefined,
     )
+  }
+
+  get clusterArn(): string | undefined {
+    return this.#access.clusterArn
   }
 
   ec2(): Promise<Ec2> {
@@ -44,6 +50,11 @@ export class Aws {
     return this.#fis
   }
 
+  zonalShifts(): Promise<ZonalShifts> {
+    this.#zonalShifts ??= connectZonalShifts(this.#access)
+    return this.#zonalShifts
+  }
+
   /** Closes the connections; the next request opens new ones. */
   async close(): Promise<void> {
     const open = await Promise.allSettled([
@@ -51,11 +62,13 @@ export class Aws {
       this.#autoScaling,
       this.#scheduler,
       this.#fis,
+      this.#zonalShifts,
     ])
     this.#ec2 = undefined
     this.#autoScaling = undefined
     this.#scheduler = undefined
     this.#fis = undefined
+    this.#zonalShifts = undefined
     for (const client of open) {
       if (client.status === 'fulfilled') client.value?.close()
     }

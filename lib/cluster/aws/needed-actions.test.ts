@@ -43,7 +43,11 @@ describe('the IAM policy', () => {
       ({ Condition, Resource }) => Condition === undefined && !Resource.every(isOwn),
     )
     expect(unlimited).toEqual([])
-    expect(whole.flatMap(({ Resource }) => Resource)).not.toContain('*')
+    // ARC has no resource type for a cluster, so only a condition can name one.
+    const cluster = 'arn:aws:eks:REGION:ACCOUNT_ID:cluster/CLUSTER_NAME'
+    expect(whole.filter(({ Resource }) => Resource.includes('*'))).toMatchObject([
+      { Condition: { StringEquals: { 'arc-zonal-shift:ResourceIdentifier': cluster } } },
+    ])
   })
 
   test('is as IAM takes it', () => {

@@ -86,6 +86,12 @@ export const NEEDED_ACTIONS: readonly NeededAction[] = [
     check: 'call',
     purpose: 'find the experiments that it has to stop',
   })),
+  // Only a run with this fault reads, because the roles of earlier releases serve all other runs.
+  ...['GetManagedResource', 'StartZonalShift', 'CancelZonalShift'].map((name): NeededAction => ({
+    action: `arc-zonal-shift:${name}`,
+    check: 'none',
+    purpose: 'shift the cluster away from a zone',
+  })),
   // AWS requires this for a schedule or an experiment with a role.
   { action: 'iam:PassRole', check: 'none', purpose: `${TIMER}, or ${VOLUMES}` },
   ...['GetRole', 'SimulatePrincipalPolicy'].map((name): NeededAction => ({

@@ -4,6 +4,9 @@ import { UNREACHABLE_TAINT } from '../kube/node-taints.ts'
 /** The taint that a cordon puts on a node, in addition to `spec.unschedulable`. */
 export const UNSCHEDULABLE_TAINT = 'node.kubernetes.io/unschedulable'
 
+/** EKS puts it on the nodes of a zone that a zonal shift leads away from. */
+export const ZONAL_SHIFT_TAINT = 'eks-arc-zonal-shift/impaired-zone'
+
 /** With the effect NoExecute, these evict the pods of a lost node. It may get one after the other. */
 export const LOST_NODE_TAINTS: readonly string[] = [
   UNREACHABLE_TAINT,
@@ -19,9 +22,9 @@ export function lostNodeToleranceMs(pod: Pick<V1Pod, 'spec'>): number {
   return Math.min(...seconds) * 1000
 }
 
-/** Kubernetes, autoscalers, a node's drivers and zonefall set these for a while. They reserve a node for nobody. */
+/** Kubernetes, EKS, autoscalers, a node's drivers and zonefall set these for a while. They reserve a node for nobody. */
 const PASSING =
-  /^(node\.(cloudprovider\.)?kubernetes\.io|karpenter\.sh|zonefall\.io|aws-node-termination-handler|(startup|status|ignore)-taint\.cluster-autoscaler\.kubernetes\.io)\/|\/agent-not-ready$|^ToBeDeletedByClusterAutoscaler$|^eks\.amazonaws\.com\/nodegroup$/
+  /^(node\.(cloudprovider\.)?kubernetes\.io|karpenter\.sh|zonefall\.io|aws-node-termination-handler|eks-arc-zonal-shift|(startup|status|ignore)-taint\.cluster-autoscaler\.kubernetes\.io)\/|\/agent-not-ready$|^ToBeDeletedByClusterAutoscaler$|^eks\.amazonaws\.com\/nodegroup$/
 
 /** The taints that keep other pods off a node for good. */
 export function lastingTaints(node: V1Node): V1Taint[] {

@@ -66,6 +66,7 @@ const labUpSchema = z.object({
   context: z.string(),
   region: z.string(),
   ec2Endpoint: z.string(),
+  clusterArn: z.string(),
   accessKeyId: z.string(),
   secretAccessKey: z.string(),
   logs: z.string(),
@@ -156,12 +157,19 @@ async function startLab(
       () => untilUp(child, { ...start, onStep }),
     )
     const { kubeconfig, context, region, ec2Endpoint: endpoint } = up
-    const { accessKeyId, secretAccessKey, images, differences } = up
+    const { accessKeyId, secretAccessKey, clusterArn, images, differences } = up
     const { clusterUid, description } = await describeEks({
       kubeconfig,
       context,
       namespace: options.namespace,
-      aws: { region, endpoint, accessKeyId, secretAccessKey, answersBehindMs: LAB_BEHIND_MS },
+      aws: {
+        region,
+        endpoint,
+        accessKeyId,
+        secretAccessKey,
+        clusterArn,
+        answersBehindMs: LAB_BEHIND_MS,
+      },
     })
     const watch = start.onDeath && watchDeaths(up, start.onDeath)
     return {

@@ -15,6 +15,7 @@ test('only the lasting taints that a whole named group has are tolerated', () =>
   const passing = [
     'node.kubernetes.io/unschedulable',
     'karpenter.sh/disrupted',
+    'eks-arc-zonal-shift/impaired-zone',
     'ebs.csi.aws.com/agent-not-ready',
   ].map(named)
   const nodes = [

@@ -14,6 +14,7 @@ const SPARING_NODES: ReadonlySet<FaultName> = new Set([
   'lose-volume',
   'stall-volume',
   'slow-volume',
+  'zonal-shift',
 ])
 
 /**

@@ -313,6 +313,7 @@ function faultCalls(fault: FaultName, scope: CallScope): ChangingCall[] {
     vpcs,
     acls,
     capacity: hasCapacity ? zones : [],
+    cluster: ['the whole cluster'],
     made: [MADE_BY_THE_RUN],
   } satisfies Record<CallTarget, readonly string[]>
   return faultOn(fault, scope).calls.map(([api, call, ...on]) => [

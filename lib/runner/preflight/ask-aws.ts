@@ -1,5 +1,6 @@
 import { Aws } from '../../cluster/aws/aws.ts'
 import { faultNamed } from '../../faults/index.ts'
+import { judgeArc } from '../../faults/shift-refusals.ts'
 import { Cluster, explainApiError } from '../../cluster/kube/client/cluster.ts'
 import { whyNoRootPods } from '../../cluster/manifests/root-pod.ts'
 import { usesAutoMode } from '../../base/model/auto-mode.ts'
@@ -130,8 +131,10 @@ export async function askAws(
     .filter((fault) =>
       faultNamed(fault).needs.every((needed) => target.capabilities.includes(needed)),
     )
+  const shifted = possible.includes('zonal-shift') ? account.eks?.cluster.arn : undefined
   try {
     return [
+      ...(shifted === undefined ? [] : await judgeArc(aws, shifted)),
       ...(target.aws
         ? await judgeRoles(aws, target.aws, possible, zones, account, onUnchecked)
         : []),

@@ -81,6 +81,14 @@ test('* allows no fault of a sick zone: the consent must name each', () => {
   expect(allowed('*\nzone-link-cut')).toEqual(['zone-link-cut'])
 })
 
+test('only a consent that names the zonal shift allows it', () => {
+  const allowed = expect.arrayContaining(['zonal-shift'])
+  expect(read({ faults: '*' })).toMatchObject({
+    faults: expect.not.arrayContaining(['zonal-shift']),
+  })
+  expect(read({ faults: 'zonal-shift' })).toMatchObject({ faults: allowed })
+})
+
 test('a list of only comments names no node group', () => {
   expect(read({ nodeGroups: '# *' })).toHaveProperty('text', 'The consent names no node group.')
 })

@@ -86,6 +86,7 @@ data:
 ${nodeGroups.map((group) => `    ${group}`).join('\n')}
   # One a line; * means every fault except these:
   # ${NAMED_FAULTS.join(', ')}.
+  # Add zonal-shift only if a run may shift the whole cluster, also the nodes of other groups.
   faults: |
 ${faults.flatMap((fault) => (fault === CUSTOM_FAULT ? [] : `    ${fault}`)).join('\n')}
   # One a line: namespaces whose pods may go down with these nodes; * means all. kube-system always may.

@@ -31,7 +31,7 @@ export type ClearedTarget = StartedTarget & Pick<Inspection, 'consent' | 'consen
 export const ENDING_MS = 15 * 60_000
 
 /** The zone test has an answer without the trials of these faults too. */
-const OPTIONAL_TRIALS: readonly FaultName[] = ['zone-partition', ...SICK_ZONE_FAULTS]
+const OPTIONAL_TRIALS: readonly FaultName[] = ['zone-partition', 'zonal-shift', ...SICK_ZONE_FAULTS]
 
 /** The scenarios that can run on a target. */
 export function runningOn(

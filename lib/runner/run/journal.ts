@@ -44,8 +44,12 @@ export interface PendingUndo {
   readonly failures: number
 }
 
-/** Undos of changes that EventBridge Scheduler or FIS can refuse. */
-const MADE_BY_AWS: ReadonlySet<Undo['kind']> = new Set(['delete-schedule', 'stop-experiment'])
+/** Undos of changes that EventBridge Scheduler, FIS or ARC can refuse. */
+const MADE_BY_AWS: ReadonlySet<Undo['kind']> = new Set([
+  'delete-schedule',
+  'stop-experiment',
+  'cancel-zonal-shift',
+])
 
 /**
  * Writes `journal.ndjson`: the intent before the change, and the outcome after it. Each entry is

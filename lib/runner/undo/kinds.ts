@@ -5,6 +5,7 @@ import { deleteAcl, restoreAcl } from '../../cluster/aws/network-acls.ts'
 import { continueProcesses } from '../../faults/process-signal.ts'
 import { remountVolume } from '../../faults/remount-volume.ts'
 import { deleteSchedule } from '../../faults/timer.ts'
+import { cancelZonalShift } from '../../faults/zonal-shift.ts'
 import { uncordon } from '../../cluster/kube/cordon.ts'
 import { shellOf } from '../../migrate/instance-shell.ts'
 import { restartDatabase } from '../../migrate/restart-database.ts'
@@ -158,6 +159,14 @@ export const UNDO_KINDS: { readonly [Kind in Undo['kind']]: UndoKind<UndoOf<Kind
     subject: ({ token }) => `token/${token}`,
     // A process that waits for a volume can't be killed.
     rank: -1,
+    needs: [],
+  },
+  'cancel-zonal-shift': {
+    execute: cancelZonalShift,
+    budget: 'zonalShiftEnded',
+    subject: ({ zone }) => `zone/${zone}`,
+    // It can take minutes, so lost nodes return first. Replacements and new pods need the zone.
+    rank: 0.1,
     needs: [],
   },
   'start-instances': {

@@ -1,4 +1,4 @@
-import { isSickZone, type ZoneTrial, trialName } from '../../base/model/zone-trial.ts'
+import { isSickZone, type ZoneTrial, trialName, troublesText } from '../../base/model/zone-trial.ts'
 import { inApplication, longestOutagesText, SERVICE_KINDS } from '../../base/wording/outage-text.ts'
 
 /** "Survives" needs the application in every trial. The parts of a merged run may differ in that. */
@@ -19,7 +19,7 @@ export function applicationFailure(
   if (failed.length === 0 || ofDatabase.some((one) => one === false || one === undefined)) {
     return undefined
   }
-  const what = failed.every((row) => isSickZone(row)) ? 'a sick zone' : 'the loss of a zone'
+  const what = troublesText(failed) ?? 'the loss of a zone'
   const trials = failed.length === 1 ? 'this trial' : 'the same trials'
   const survived = ofDatabase.includes(null) ? '' : ` Your ${database} survived ${trials}.`
   return {

@@ -25,6 +25,7 @@ const lossy = tried('partition', 'a', {
   lostServices: ['pooler'],
 })
 const NO_SICK_ZONE = expect.stringContaining('--sick-zone adds them')
+const NO_SHIFT = expect.stringContaining('--zonal-shift adds it')
 const NO_SECOND = expect.stringContaining('--second-failure adds them')
 const NEEDS_A = { ...ASYNC, effect: 'outage', zones: ['a'] } as const
 const unfinished = (name: string): ScenarioResult => missingResult(turn(name), [], 'interrupted.')
@@ -111,7 +112,12 @@ test('a skipped partition is excused only by an unmet need, or if there is no pr
   expect(summaryOf([...equals, skipped]).zoneLoss).toMatchObject([
     {
       survives: true,
-      notTried: [expect.stringContaining('It was not possible.'), NO_SICK_ZONE, NO_SECOND],
+      notTried: [
+        expect.stringContaining('It was not possible.'),
+        NO_SICK_ZONE,
+        NO_SHIFT,
+        NO_SECOND,
+      ],
     },
   ])
   const lesser = tried('outage-2', 'b', {}, [{ ...ASYNC, severity: 'medium' }])
@@ -124,10 +130,10 @@ test('only the partition of the zone test counts as a partition that was not tri
   const own: ScenarioInfo = { ...turn('own'), options: { tags: [], faults: ['zone-partition'] } }
   const results = [a, b, cut, ended('own', 'pass'), ended('outage-3', 'skipped')]
   expect(summaryOf(results, {}, [...TURNS, own, turn('outage-3')]).zoneLoss).toMatchObject([
-    { survives: true, notTried: [NO_SICK_ZONE, NO_SECOND] },
+    { survives: true, notTried: [NO_SICK_ZONE, NO_SHIFT, NO_SECOND] },
   ])
   expect(summaryOf([a, cut]).zoneLoss).toMatchObject([
-    { notTried: ['b had no outage.', NO_SICK_ZONE, NO_SECOND] },
+    { notTried: ['b had no outage.', NO_SICK_ZONE, NO_SHIFT, NO_SECOND] },
   ])
 })
 
@@ -215,7 +221,7 @@ describe('the trials of a sick zone', () => {
       text: expect.stringMatching(
         /up to 85 s\..* In a sick zone: Writes stopped for up to 91 s.*goal rto/,
       ),
-      notTried: [NO_SECOND],
+      notTried: [NO_SHIFT, NO_SECOND],
     })
     expect(answer(a, b, cut, tried('link-cut', 'a')).text).not.toContain('goal rto')
     expect(summaryOf([a, b, cut]).zoneLoss?.[0]?.text).not.toContain('sick zone')
@@ -231,14 +237,26 @@ describe('the trials of a sick zone', () => {
     expect(answer(a, b, cut, ended('link-cut', 'fail')).headline).toContain('the loss of a zone')
   })
 
+  test('are told from a zonal shift', () => {
+    const shift = (survived: boolean) => tried('link-cut', 'a', { fault: 'zonal-shift', survived })
+    expect(answer(a, b, cut, shift(true)).text).toContain('In a zonal shift: ')
+    expect(answer(a, b, cut, shift(false)).headline).toContain('does not survive a zonal shift.')
+  })
+
   test('are named if they did not run', () => {
     expect(answer(a, b, cut, ended('link-cut', 'skipped', 'needs root pods')).notTried).toEqual([
       'postgresql/each-zone/link-cut did not run: it needs root pods.',
+      NO_SHIFT,
       NO_SECOND,
     ])
-    expect(summaryOf([a, b, cut]).zoneLoss?.[0]?.notTried).toEqual([NO_SICK_ZONE, NO_SECOND])
+    expect(summaryOf([a, b, cut]).zoneLoss?.[0]?.notTried).toEqual([
+      NO_SICK_ZONE,
+      NO_SHIFT,
+      NO_SECOND,
+    ])
     expect(answer(a, ended('outage-2', 'skipped'), cut, sick).notTried).toEqual([
       'b had no outage.',
+      NO_SHIFT,
       NO_SECOND,
     ])
   })

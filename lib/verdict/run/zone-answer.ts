@@ -9,7 +9,8 @@ import type { ScenarioInfo, ScenarioResult } from '../../base/model/scenario.ts'
 import type { ZoneLossAnswer } from '../../base/model/summary.ts'
 import {
   isPlainLoss,
-  isSickZone,
+  troubleOf,
+  troublesText,
   type ZoneTrial,
   lostFirst,
   trialName,
@@ -122,9 +123,9 @@ function verdictOf(database: string, findings: Findings, onlyZone?: string): Ver
     if (failed.length > 0 && failed.every(({ secondPods, loss }) => secondPods && !loss?.lost)) {
       return { ...verdict, headline: `Your ${database} does not survive a second failure.` }
     }
-    const isOnlySick = failed.length > 0 && failed.every((row) => isSickZone(row))
-    return isOnlySick
-      ? { ...verdict, headline: `Your ${database} does not survive a sick zone.` }
+    const trouble = troublesText(failed)
+    return trouble
+      ? { ...verdict, headline: `Your ${database} does not survive ${trouble}.` }
       : verdict
   }
   const hasApplication = rows.some(({ application }) => application)
@@ -186,7 +187,8 @@ function doubtAbout({ id, options }: ScenarioInfo, result?: ScenarioResult): str
 function measuredText(rows: readonly ZoneTrial[]): string {
   const sum = (of: 'lost' | 'acknowledged'): string =>
     rows.reduce((total, { loss }) => total + (loss?.[of] ?? 0), 0).toLocaleString('en-US')
-  const sick = rows.filter((row) => isSickZone(row))
+  const sick = rows.filter((row) => troubleOf(row) === 'sick zone')
+  const shifted = rows.filter((row) => troubleOf(row) === 'zonal shift')
   const second = rows.filter(({ secondFailure }) => secondFailure)
   const writes = `of ${sum('acknowledged')} acknowledged writes`
   return [
@@ -195,6 +197,7 @@ function measuredText(rows: readonly ZoneTrial[]): string {
       : `It lost ${sum('lost')} ${writes}, which your goal allows.`,
     longestOutagesText(rows.filter((row) => isPlainLoss(row))),
     ...(second.length === 0 ? [] : [`With a second failure: ${longestOutagesText(second)}`]),
+    ...(shifted.length === 0 ? [] : [`In a zonal shift: ${longestOutagesText(shifted)}`]),
     ...(sick.length === 0 ? [] : [`In a sick zone: ${longestOutagesText(sick)}`]),
     ...(sick.some(({ hasNoLimit }) => hasNoLimit) ? ['Only the goal rto limits that.'] : []),
   ].join(' ')

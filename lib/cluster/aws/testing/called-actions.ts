@@ -1,3 +1,4 @@
+import * as arc from '@aws-sdk/client-arc-zonal-shift'
 import * as autoScaling from '@aws-sdk/client-auto-scaling'
 import * as ec2 from '@aws-sdk/client-ec2'
 import * as eks from '@aws-sdk/client-eks'
@@ -9,6 +10,7 @@ import * as sts from '@aws-sdk/client-sts'
 
 /** The services that the harness calls: their SDK, and their name in IAM. */
 const SERVICES = [
+  { name: 'arc-zonal-shift', sdk: '@aws-sdk/client-arc-zonal-shift', exports: arc },
   { name: 'ec2', sdk: '@aws-sdk/client-ec2', exports: ec2 },
   { name: 'autoscaling', sdk: '@aws-sdk/client-auto-scaling', exports: autoScaling },
   { name: 'eks', sdk: '@aws-sdk/client-eks', exports: eks },

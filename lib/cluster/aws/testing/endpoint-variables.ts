@@ -1,5 +1,15 @@
 /** The services that zonefall calls, as the SDK spells them in its variables. */
-const SERVICES = ['AUTO_SCALING', 'EC2', 'EKS', 'FIS', 'IAM', 'KMS', 'SCHEDULER', 'STS'] as const
+const SERVICES = [
+  'ARC_ZONAL_SHIFT',
+  'AUTO_SCALING',
+  'EC2',
+  'EKS',
+  'FIS',
+  'IAM',
+  'KMS',
+  'SCHEDULER',
+  'STS',
+] as const
 
 /**
  * Environment variables that send every call of the SDK to a test's server, whatever the caller's

@@ -17,6 +17,7 @@ import { judgeStorage } from '../judges/storage.ts'
 import { switchoverNotes } from '../judges/switchover.ts'
 import { judgeVersion } from '../judges/version.ts'
 import { onlyDnsZone, whereHelpersRun } from '../judges/where-helpers-run.ts'
+import { judgeWholeCluster } from '../judges/zonal-shift.ts'
 import { idleLossNotes, notesOf, pluginNotes } from '../notes.ts'
 import { judgeOutages, type OutageOptions } from '../outage/judge-outages.ts'
 import type { Inspection } from './options.ts'
@@ -47,6 +48,7 @@ export function decide(
       ...site.accountRefusals,
       ...unread,
       ...permission.production,
+      ...judgeWholeCluster(request, facts, zones, account),
       ...losses.refusals,
       ...scopeRefusals(site, permission),
       ...judgeHarness(request, facts, zones),
@@ -113,9 +115,17 @@ function targetInScope(
 ): TargetDescription {
   if (isRefusal(consent) || zones.length === 0) return target
   const dnsZone = onlyDnsZone(facts)
+  const clusterArn = account?.eks?.cluster.arn
   return {
     ...target,
-    ...(aws && account && { aws: { ...aws, account: account.identity.account } }),
+    ...(aws &&
+      account && {
+        aws: {
+          ...aws,
+          account: account.identity.account,
+          ...(clusterArn !== undefined && { clusterArn }),
+        },
+      }),
     ...(dnsZone !== undefined && { onlyDnsZone: dnsZone }),
     zones,
     scope: { ...scope, namespaces: consent.namespaces },

@@ -100,6 +100,9 @@ test('faults that evict at once are ruled out, and a drain only for a running da
 })
 
 const cordoned = node('a1', { unschedulable: true })
+const shifted = node('a1', {
+  taints: [{ key: 'eks-arc-zonal-shift/impaired-zone', effect: 'NoSchedule' }],
+})
 const marked = {
   spec: { unschedulable: true },
   metadata: {
@@ -118,6 +121,7 @@ const rest = [node('b1'), node('c1')]
 test.each<[string, boolean, Given]>([
   ['a cordon', true, { nodes: [cordoned, ...rest] }],
   ['a lost node', true, { nodes: [node('a1', {}, 'Unknown'), ...rest] }],
+  ['a zonal shift', true, { nodes: [shifted, node('a2'), ...rest] }],
   ['no node left', true, { nodes: rest, target }],
   [
     'a cordon out of scope',

@@ -1,6 +1,8 @@
 import type { V1Node } from '@kubernetes/client-node'
 import type { AnyFault } from '../../../faults/fault.ts'
 import { isMarked } from '../../../cluster/kube/cordon.ts'
+import { hasTaint } from '../../../cluster/kube/node-state.ts'
+import { ZONAL_SHIFT_TAINT } from '../../../cluster/scheduling/taints.ts'
 import { zoneOfNode } from '../../../cluster/kube/volume-affinity.ts'
 import type { Refusal } from '../../../base/model/refusal.ts'
 import { firstFew } from '../../../base/std/list-of.ts'
@@ -9,7 +11,7 @@ import type { OutageFacts } from './outage-facts.ts'
 
 /** Whether a fault takes running pods of a zone away. A cordon does not. */
 export function takesZone(fault: AnyFault): boolean {
-  return hitsOthers(fault) || fault.name === 'zone-volume-stall'
+  return hitsOthers(fault) || ['zone-volume-stall', 'zonal-shift'].includes(fault.name)
 }
 
 /**
@@ -38,6 +40,7 @@ export function judgeOtherZones(facts: OutageFacts, taken: readonly string[]): R
 function zoneProblems(zone: string, { nodes, pods, target }: OutageFacts): string[] {
   const all = nodes.filter((node) => zoneOfNode(node) === zone)
   if (all.length === 0) return ['it has no node any more']
+  if (all.some((node) => hasTaint(node, ZONAL_SHIFT_TAINT))) return ['it is under a zonal shift']
   const names = target.zones.find(({ name }) => name === zone)?.nodes.map(({ name }) => name) ?? []
   const inScope = all.filter(({ metadata }) => names.includes(metadata?.name ?? ''))
   const isWhole = (inScope.length > 0 ? inScope : all).every((node) => stateOf(node) !== undefined)

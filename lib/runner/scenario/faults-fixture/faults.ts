@@ -10,6 +10,7 @@ import { isolatedZone } from '../../../faults/isolated-nodes.ts'
 import type { LinksPlan } from '../../../faults/lossy-links.ts'
 import type { CutOffPlan } from '../../../faults/lost-zone.ts'
 import type { PatchPlan } from '../../../faults/patch-object.ts'
+import type { ShiftPlan } from '../../../faults/zonal-shift.ts'
 import type { DelayPlan } from '../../../faults/zone-delay.ts'
 import type { PartitionPlan } from '../../../faults/zone-partition.ts'
 import type { ZoneVolumesPlan } from '../../../faults/zone-volume-stall.ts'
@@ -35,6 +36,7 @@ import {
 } from '../faults/fault-zones.ts'
 import { InterruptionExpectations } from './interruption-expectations.ts'
 import { refuseUnable } from './refuse-unable.ts'
+import { shiftZone } from './shift-zone.ts'
 import type { InjectOptions } from './with-own-changes.ts'
 import type { PodHandle } from '../pods/pod-handle.ts'
 import { destroyVolume, restoreFrom } from './volume-faults.ts'
@@ -250,6 +252,14 @@ export class FaultsFixture implements Record<FaultMethod, unknown> {
       await refuseUnable(context, fault)
       return liveZone(seenIn(snapshot, context), zone)
     })
+  }
+
+  /**
+   * Starts AWS's zonal shift for the whole cluster. The zone's nodes are cordoned, and its pods leave
+   * the Services but keep running. A shift lasts at least a minute.
+   */
+  shiftZone(zone: ZoneLike): Promise<ActiveFault<ShiftPlan>> {
+    return shiftZone(this.#context, zone)
   }
 
   /**

@@ -26,13 +26,14 @@ interface Limits {
  */
 export function keepZoneClosed<Effect extends FaultEffect>(
   context: GuardContext,
-  fault: Pick<AnyFault, 'closesNodesBy'>,
+  fault: Pick<AnyFault, 'closesNodesBy' | 'reach'>,
   { touches }: FaultPlan,
   effect: Effect,
   { over, refuse }: Limits,
 ): Effect {
   const zone = touches.find((item) => item.startsWith('zone/'))?.slice('zone/'.length)
-  if (fault.closesNodesBy !== 'cordon' || zone === undefined) return effect
+  if (fault.closesNodesBy !== 'cordon' || fault.reach === 'cluster' || zone === undefined)
+    return effect
   const { faultContext, run } = context
   const changes = [...effect.changes]
   // The planned nodes stay open if somebody opens them: that person wants the fault to end.

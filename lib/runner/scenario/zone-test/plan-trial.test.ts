@@ -34,6 +34,11 @@ test('a trial needs clients in another zone', () => {
   expect(() => planTrial('a', {}, { ...setting, zones: ['a'] })).toThrow('needs 2 zones')
 })
 
+test('a zonal shift has the limit of an outage, because it is meant to keep the service up', () => {
+  const plan = planTrial('a', { fault: 'zonal-shift' }, setting)
+  expect([plan.hasNoLimit, plan.limitMs, plan.holdMs]).toEqual([undefined, 150_000, 90_000])
+})
+
 test('a sick zone lasts 90 s, needs no failover, and has a limit only if one is given', () => {
   const members = [
     { pod: 'db-0', zone: 'a' },

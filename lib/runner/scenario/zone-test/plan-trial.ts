@@ -1,6 +1,11 @@
 import type { V1Pod } from '@kubernetes/client-node'
 import { UnmetNeedError } from '../../../base/model/errors.ts'
-import { DEFAULT_RTO_MS, isSickZone, type ZoneTrial } from '../../../base/model/zone-trial.ts'
+import {
+  DEFAULT_RTO_MS,
+  isSickZone,
+  troubleOf,
+  type ZoneTrial,
+} from '../../../base/model/zone-trial.ts'
 import { NOTICED_AFTER_SECONDS } from '../../../cluster/kube/node-taints.ts'
 import { howToAllow, podNames, protectedPods } from '../../preflight/outage/evictions.ts'
 import type { OutageFacts } from '../../preflight/outage/outage-facts.ts'
@@ -83,7 +88,9 @@ export function planTrial(
     others,
     fault,
     ...(fault === 'zone-link-cut' && { towards: zoneNameOf(towards) }),
-    ...(isSick && goals?.rtoMs === undefined && limitMs === undefined && { hasNoLimit: true }),
+    ...(troubleOf({ fault }) === 'sick zone' &&
+      goals?.rtoMs === undefined &&
+      limitMs === undefined && { hasNoLimit: true }),
     ...(options.secondFailure && { secondFailure: options.secondFailure }),
     limitMs: goals?.rtoMs ?? limitMs ?? DEFAULT_RTO_MS,
     rpoMs: goals?.rpoMs ?? 0,

@@ -4,7 +4,7 @@ import type { LoadFacts } from '../../../base/model/rate.ts'
 import type { ReturnedZone } from '../../../verdict/judge/downtime.ts'
 import type { ServiceWindow } from '../../../verdict/judge/outage.ts'
 import type { Cause } from '../../../base/model/risk.ts'
-import { isSickZone, type Displacement } from '../../../base/model/zone-trial.ts'
+import { type Displacement, troubleOf } from '../../../base/model/zone-trial.ts'
 import { formatDuration } from '../../../base/std/text.ts'
 import { listOf } from '../../../base/std/list-of.ts'
 import { messageOf } from '../../../base/std/message-of.ts'
@@ -271,7 +271,9 @@ async function watchDarkZone(
   const { zone, others, limitMs, holdMs, hasNoLimit, deadline } = plan
   // Answers from before the fault was seen to act prove nothing.
   const seenNs = world.nowNs()
-  let earliestNs = Math.max(seenNs + TRIAL_STEADY_NS, fromNs + holdMs * 1e6)
+  // EKS may apply a shift minutes after the call, and cached names hide it for a while.
+  const heldFromNs = plan.fault === 'zonal-shift' ? seenNs : fromNs
+  let earliestNs = Math.max(seenNs + TRIAL_STEADY_NS, heldFromNs + holdMs * 1e6)
   const isUnsettled = watchDisplaced(
     world,
     Math.min(earliestNs + DISPLACED_WITHIN_NS, fromNs + MAX_DARK_NS - 2 * TRIAL_STEADY_NS),
@@ -321,7 +323,7 @@ async function watchDarkZone(
     if (untilNs - storyNs > STORY_EVERY_NS) {
       const served = isApplicationDown ? ONLY_DATABASE : 'Clients are served.'
       const state = isServed ? served : isWritten ? NOT_STEADY : 'Writes still fail.'
-      const how = isSickZone(plan) ? 'sick' : 'away'
+      const how = troubleOf(plan) === 'sick zone' ? 'sick' : 'away'
       world.story(
         `${zone} has been ${how} for ${formatDuration((untilNs - fromNs) / 1e6)}. ${state}`,
       )

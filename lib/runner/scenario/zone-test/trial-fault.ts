@@ -44,6 +44,11 @@ export function trialFault(
       what: `the volumes in ${zone}`,
       cause: () => faults.stallZoneVolumes(zone),
     },
+    'zonal-shift': {
+      verb: 'Shifting away',
+      what: `the traffic of ${zone}`,
+      cause: () => faults.shiftZone(zone),
+    },
   }
   return all[fault]
 }

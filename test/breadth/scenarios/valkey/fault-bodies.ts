@@ -47,5 +47,6 @@ export const FAULT_BODIES: Readonly<Record<string, Body>> = {
   'zone-link-cut': (faults, pod, other) => faults.cutBetween(pod.zone, other.zone),
   'zone-volume-stall': (faults, pod) => faults.stallZoneVolumes(pod.zone),
   'zone-delay': (faults, pod) => faults.delayZone(pod.zone),
+  'zonal-shift': (faults, pod) => faults.shiftZone(pod.zone),
   'patch-object': (faults, pod) => faults.inject(drowsy, { target: pod }),
 }
