@@ -83,7 +83,14 @@ test.for(stored('*/consent*.yaml'))('%s allows what it names, and no more', asyn
   const linesOf = (key: string) => (data[key] ?? '').split('\n').filter(Boolean)
   const consent = readConsent({ data }, data['clusterUid'] ?? '', 'test')
   expect(linesOf('faults')).toContain('zone-outage')
-  expect({ databases: [], ...consent }).toMatchObject({
+  // Those releases destroyed a volume under these two names.
+  const losesVolumes = ['pause-process', 'delete-pod'].every((one) =>
+    linesOf('faults').includes(one),
+  )
+  const allowed = 'faults' in consent ? consent.faults : []
+  expect(allowed.includes('lose-volume')).toBe(losesVolumes)
+  const faults = allowed.filter((fault) => fault !== 'lose-volume')
+  expect({ databases: [], ...consent, faults }).toMatchObject({
     nodeGroups: linesOf('nodeGroups'),
     faults: linesOf('faults'),
     databases: linesOf('databases'),

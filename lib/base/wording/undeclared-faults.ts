@@ -21,6 +21,6 @@ export function undeclaredAmong(
     hint:
       names.length < declared.length
         ? `Add ${listOf(quoted(missing))} to its faults.`
-        : `Write faults: [${quoted([...names, ...missing]).join(', ')}] beside its tags.`,
+        : `Write faults: [${quoted([...names, ...missing]).join(', ')}] beside its title.`,
   }
 }
