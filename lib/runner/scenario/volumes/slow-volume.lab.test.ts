@@ -26,7 +26,7 @@ const waits = {
     // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- A whole one needs a lab.
     discardVolume({
       context,
-      deployment: { workload: { namespace } },
+      deployment: { workload: { namespace }, requireOwned: () => undefined },
       name: 'db-0',
       placement: { uid: 'gone', volumes },
     } as unknown as PodHandle),
@@ -46,8 +46,7 @@ test.for(Object.entries(waits))(
       control: { evidence: () => undefined },
       faultState: { caused: [] },
       closeConnections: () => undefined,
-      change: (_deployment: object, _action: string, change: (to: object) => unknown) =>
-        change(cluster),
+      faultContext: { cluster, log: { change: (_what: object, call: () => unknown) => call() } },
     } as unknown as ScenarioContext
 
     const name = 'slow'

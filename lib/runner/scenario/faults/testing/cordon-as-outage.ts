@@ -58,6 +58,7 @@ export async function startRun({
       context,
       namespace: 'runs',
       zones: [],
+      capabilities: ['ec2', 'exec', 'outage'],
       scope: { nodeGroups: ['*'], maxBlastRadius: 3 },
     }),
     options: { tier: 'full', keep: false, manifests: {}, require: [] },
