@@ -6,7 +6,7 @@ import { timeLimitMs } from '../../worker/assertions/time-limit.ts'
 import { watchCalls } from '../../worker/stray-calls.ts'
 import { whileProgressing } from '../faults/progress.ts'
 import { conclude } from '../checks.ts'
-import { untilCarried } from './stated-rate.ts'
+import { untilCarried } from './until-carried.ts'
 import type { ScenarioContext } from '../context.ts'
 import type { FaultState } from '../faults/fault-state.ts'
 import type { FaultRecord } from '../faults/fault-record.ts'
@@ -112,8 +112,7 @@ class Load {
     const [clients, notes] = [this.#clients, this.#notes]
     const { control } = clients.context
     await clients.start()
-    await untilCarried(clients)
-    await clients.untilSteady({ timeoutSeconds: notes.waitMs / 1000 })
+    await untilCarried(clients, () => clients.untilSteady({ timeoutSeconds: notes.waitMs / 1000 }))
     this.#faults = await this.#faultsOf(body)
     notes.bodyEndedNs = clients.nowNs()
     const faults = leftOpen(this.#faults)

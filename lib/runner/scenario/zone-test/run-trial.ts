@@ -35,6 +35,8 @@ export interface TrialWorld {
   /** The application's clients. The trial waits for them too, but only the database can end it early. */
   readonly application?: WatchedClients | undefined
   story(text: string): void
+  /** Waits for a stated rate too, and blames it if it is why service isn't steady. */
+  untilCarried?(untilSteady: () => Promise<void>): Promise<void>
   /** Returns when the fault was seen to act. */
   inject(): Promise<{
     /** When it made the first change that the database can feel. */
@@ -177,11 +179,16 @@ async function repeatStaleReads(
 
 /** Writes for longer than the goal `rpo`. Otherwise even the loss of everything would meet it. */
 async function warmUp(world: TrialWorld, { zone, others, rpoMs }: TrialPlan): Promise<void> {
-  const zones = [zone, ...others]
+  const untilSteady = (): Promise<void> => untilServed(world, [zone, ...others])
+  await (world.untilCarried?.(untilSteady) ?? untilSteady())
+  await world.sleep(Math.min(rpoMs, MAX_WARM_UP_MS))
+}
+
+async function untilServed(world: TrialWorld, zones: readonly string[]): Promise<void> {
   const { isCalm, application } = await untilCalm(world, zones, SERVED_WITHIN_MS, {
     fromNs: Math.max(0, world.nowNs()),
   })
-  if (isCalm) return world.sleep(Math.min(rpoMs, MAX_WARM_UP_MS))
+  if (isCalm) return
   throw application?.isSteady === false
     ? unsteadyBeforeFault(application.history, 'application')
     : unsteadyBeforeFault(world.history(), 'database')

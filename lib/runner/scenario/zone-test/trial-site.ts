@@ -12,7 +12,7 @@ import { setCount } from '../../../traffic/workloads/mix.ts'
 import { Clients } from '../clients/clients.ts'
 import { clientsAtEnd } from './clients-at-end.ts'
 import type { ClientsDatabase } from '../clients/install-clients.ts'
-import { untilCarried } from '../clients/stated-rate.ts'
+import { untilCarried } from '../clients/until-carried.ts'
 import type { ScenarioContext } from '../context.ts'
 import { awaitRecovery } from '../faults/recovery.ts'
 import { findEscaped } from '../faults/clear-existing.ts'
@@ -69,7 +69,6 @@ export const liveSite = {
     context.faultState.returns = { markers }
     await clients.start()
     await application?.clients.startWith(clients)
-    await untilCarried(clients)
     const lost = isSickZone(plan) ? [] : (await liveZone(context, plan.zone)).nodes
     const nodes = lost.map(({ name }) => name)
     const services = await servedServices(cluster, context.databaseNamespace)
@@ -83,6 +82,7 @@ export const liveSite = {
       sleep: (ms) => delay(ms),
       history,
       story,
+      untilCarried: (untilSteady) => untilCarried(clients, untilSteady),
       inject: () => takeZoneAway(context, options, nodes, clients),
       lostServices: async () => {
         const left = await servedServices(cluster, context.databaseNamespace, nodes)
