@@ -41,7 +41,7 @@ export const OLD_SNAPSHOT: Hazard = {
   id: 'old-snapshot',
   severity: 'high',
   summary:
-    'A server has only snapshots. A primary that is back before a failover takes all later writes from its replicas. Low in a survey.',
+    'A server has only snapshots, so a primary that is back before a failover removes all later writes from its replicas. Low in a survey.',
 }
 
 export const UNKNOWN_PERSISTENCE: Hazard = {

@@ -16,7 +16,7 @@ const PRIMARY_RETURNS_EMPTY: Rule = {
   id: 'primary-returns-empty',
   severity: 'medium',
   summary:
-    'A primary under Sentinel keeps no data on a disk. If it restarts before the failover, its replicas copy the empty data set.',
+    'A primary under Sentinel keeps no data on a disk, so its replicas copy an empty data set if it restarts before the failover.',
   find(subject) {
     const { name, config, servers, voters, around } = subject
     if (voters.length === 0 || servers.length < 2) return []
@@ -56,7 +56,7 @@ const SENTINELS_FORGET_IDS: Rule = {
   severity: 'medium',
   isDoubt: true,
   summary:
-    'A new pod of Sentinel gets a new id and a new address. The others still count the old one, so a majority needs more votes than a lost zone leaves. Low if it is unclear whether a start script prevents that.',
+    'A new pod of Sentinel gets a new id while the others still count the old one, so a majority needs more votes than a lost zone leaves. Low if it is unclear whether a start script prevents that.',
   find(subject) {
     const { name, namespace, voters, around } = subject
     if (voters.length < 2) return []

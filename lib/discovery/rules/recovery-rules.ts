@@ -15,7 +15,7 @@ export const SINGLE_POD: Rule = {
   id: 'single-pod',
   needsOnlyPlaces: true,
   severity: 'high',
-  summary: 'It has one pod. Medium if that pod can start in another zone.',
+  summary: 'The database has only one pod. Medium if that pod can start in another zone.',
   find(subject) {
     const { name, members, reading } = subject
     const [only] = members

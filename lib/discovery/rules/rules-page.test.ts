@@ -1,46 +1,63 @@
 import { expect, test } from 'vitest'
-import type { Decider } from '../../base/model/topology.ts'
+import type { Severity } from '../../base/model/risk.ts'
 import { allSystems } from '../topology/catalog.ts'
-import { bySeverity } from '../../base/model/risk.ts'
+import type { Rule } from '../topology/rule.ts'
 import { allRules } from './rules.ts'
 
-const DECIDES: Readonly<Record<Decider, string>> = {
-  majority: 'a majority of its voters',
-  kubernetes: 'one server; Kubernetes decides who leads',
-  copies: 'two of the three replicas of each key',
-  fixed: 'its primary',
-  unknown: "can't tell",
+/** A finding explains its own case, so the page needs only the first sentence of a summary. */
+function describedRules(wanted: Severity): string {
+  return allRules()
+    .filter(({ severity, isRunOnly }) => severity === wanted && !isRunOnly)
+    .toSorted((one, other) => one.id.localeCompare(other.id, 'en'))
+    .map(({ id, summary }) => `- \`${id}\`: ${summary.split(/(?<=\.) /)[0]}`)
+    .join('\n')
+}
+
+function idsOf(rules: readonly Rule[]): string {
+  return rules
+    .map(({ id }) => `\`${id}\``)
+    .toSorted()
+    .join(', ')
 }
 
 test('docs/reference/rules.md has every rule and every system', async () => {
-  const rules = allRules()
-    .toSorted(bySeverity)
-    .map(
-      ({ id, severity, summary, isDoubt, isRunOnly, isSurveyOnly }) =>
-        `| \`${id}\` | ${severity} | ${isRunOnly ? '`survey` never raises it. ' : ''}${summary}${isDoubt ? ' The result is at best "can\'t tell".' : ''}${isSurveyOnly ? ' A run ignores what the objects say about it.' : ''} |`,
-    )
-  const systems = allSystems().flatMap((system) =>
-    (system.modes ?? []).map(
-      ({ title = system.title, decides, assumes = '' }) =>
-        `| ${title} | ${DECIDES[decides]} | ${assumes} |`,
-    ),
+  const low = allRules().filter(({ severity, isRunOnly }) => severity === 'low' && !isRunOnly)
+  const modes = allSystems().flatMap((system) =>
+    (system.modes ?? []).map(({ title = system.title, decides }) => ({ title, decides })),
   )
+  const known = modes.flatMap(({ title, decides }) => (decides === 'unknown' ? [] : title))
   await expect(`# Rules
 
-[\`survey\`](../guides/survey.md), \`plan\` and \`run\` share these rules, except where a row says otherwise. Each prints its fix with the names of your objects.
-\`npx vitest run lib/discovery/rules -u\` generates this page.
+<!-- Generated: npx vitest run lib/discovery/rules -u -->
 
-| id | highest severity | when |
-|---|---|---|
-${rules.join('\n')}
+[\`survey\`](../guides/survey.md), \`plan\` and \`run\` look for these risks, and print each with its reason and its fix. A finding can be less severe than its rule.
+
+## High severity
+
+${describedRules('high')}
+
+## Medium severity
+
+${describedRules('medium')}
+
+## Low severity
+
+Some of these risks mean that a fact is missing, so the result is at best "can't tell":
+
+${idsOf(low)}.
+
+## Risks that only a run finds
+
+A trial reports these with what it has seen:
+
+${idsOf(allRules().filter(({ isRunOnly }) => isRunOnly))}.
 
 ## Systems
 
-A survey recognizes a system by its image's name, or by an operator's labels. The settings show its kind of replication. Any other system, or any other kind of replication, is "can't tell", unless
-a rule that holds for all finds a risk. A match in a script is only a guess: it can raise a risk, but never gives "no risk found".
+A survey recognizes a system by its image's name, or by an operator's labels. It knows how these systems replicate, and its result says what it assumes of them:
 
-| system | needs for writes | "no risk found" assumes |
-|---|---|---|
-${systems.join('\n')}
+${known.join(', ')}.
+
+For any other system, the result is "can't tell", unless a general rule finds a risk.
 `).toMatchFileSnapshot('../../../docs/reference/rules.md')
 })

@@ -37,7 +37,7 @@ export interface Rule<Input = Subject> {
   readonly id: string
   /** The highest that it gives. */
   readonly severity: Severity
-  /** When it applies, for the page of rules. */
+  /** When it applies. For a serious risk that a survey finds, the page of rules shows the first sentence. */
   readonly summary: string
   /** A low finding turns "no risk found" into "can't tell". */
   readonly isDoubt?: true
