@@ -20,10 +20,9 @@ async function saved(code: string): Promise<string> {
   return path
 }
 
-/** The manual's load that has this text. */
-async function recipe(text: string): Promise<string> {
-  const page = await readFile(ownFile('docs/scenarios/own-load.md'), 'utf8')
-  const code = page.split(/```(?:ts)?/).find((block) => block.includes(text)) ?? ''
+/** A load of the examples, to which the manual links. */
+async function recipe(path: string): Promise<string> {
+  const code = await readFile(ownFile(`examples/scenarios/${path}`), 'utf8')
   return saved(code.replace(/^import .*/m, ''))
 }
 
@@ -74,7 +73,7 @@ test('MySQL: trimmed and rounded rows, an error of find, and the recipe for bala
   expect(hidden.verdict).toBe('unknown')
   expect(hidden.summary).toMatch(/your find threw "order not found" at \S*team\.load\.ts:9/)
 
-  const balances = { ...mysqlFacts, load: await recipe('version = version + 1') }
+  const balances = { ...mysqlFacts, load: await recipe('mysql/balance.load.ts') }
   expect((await through(balances, server.access, () => server.crash())).verdict).toBe('true')
   const versions = async () => Number(await server.sql('SELECT SUM(version) FROM shop.accounts'))
   await server.sql('UPDATE shop.accounts SET version = 0')
@@ -97,7 +96,7 @@ test('Cassandra: the recipe for counters passes with equal receipts, and finds a
       WITH replication = {'class': 'SimpleStrategy', 'replication_factor': 1};
     CREATE TABLE shop.sold (sku int PRIMARY KEY, units counter)`)
   const access = cassandraAccess(address.host, address.port, { consistency: 'QUORUM' })
-  const counters = { ...cassandraFacts, load: await recipe('units = units + 1') }
+  const counters = { ...cassandraFacts, load: await recipe('cassandra/counter.load.ts') }
   // A client that has stood still sends its overdue writes at once.
   const sound = await through(counters, access, async (clients) => {
     const stopped = clients.processes.get('a')

@@ -54,7 +54,7 @@ export function referencePages(root: string): Record<'fixtures' | 'checks' | 'se
       fixtures: pageOf([
         '# Fixtures',
         GENERATED,
-        "This page lists what a scenario's body can ask for, and what those calls return. Await every call.\n[Write a scenario](../scenarios/writing.md) has examples, and [Checks](checks.md) lists what `expect()` offers for these objects.",
+        "This page lists what a scenario's body can ask for, and what those calls return. Each kind of result, such as a pod, is described under the first call that returns it.\n[Write a scenario](../scenarios/writing.md) has examples, and [Checks](checks.md) lists what `expect()` offers for these objects.",
         ...reference.sectionsFrom(fixtures),
         '## Hooks',
         "Import these from `'zonefall'`.",
@@ -68,8 +68,8 @@ export function referencePages(root: string): Record<'fixtures' | 'checks' | 'se
       checks: pageOf([
         '# Checks',
         GENERATED,
-        'A check, or matcher, is about an object from a fixture, for instance a pod: `await expect(pod).toReturn()`. [Write a scenario](../start/first-scenario.md#the-core) shows the common ones. Each heading names one call that returns such an object, or a list of them.',
-        "For any other value, `expect` has vitest's matchers, `node:assert` works, and `check(name, fn)` waits: see [Checks of your own](../scenarios/writing.md#checks-of-your-own).",
+        'A check, or matcher, is about an object from a fixture, for instance a pod: `await expect(pod).toReturn()`. Each heading names one call that returns such an object, or a list of them.',
+        'Start with [the common ones](../start/first-scenario.md#the-core). For any other value, write [a check of your own](../scenarios/writing.md#checks-of-your-own).',
         ...reference.checkSections(),
       ]),
       settings: pageOf([
@@ -91,7 +91,7 @@ class Reference {
   readonly #found = new Map<string, { readonly type: Type; readonly path: string }>()
   /** The same for the types of checks, each with the way to get their subject. */
   readonly #subjects = new Map<string, { readonly type: Type; readonly path: string }>()
-  /** The members that have been described, each with the path of its section. */
+  /** The places and the lines of the members that have been described, each with the path of its section. */
   readonly #described = new Map<string, string>()
   /** The fields of the latest argument that had some. A long list is not repeated. */
   #lastFields = ''
@@ -152,21 +152,25 @@ class Reference {
     path: string,
     below: (member: TypeSymbol) => string[] = () => [],
   ): string {
-    const byPlace = Map.groupBy(members, (one) => this.#described.get(placeOf(one)))
-    const lines = (byPlace.get(undefined) ?? []).flatMap((one) =>
-      [this.#lineOf(one, path)].concat(below(one)),
-    )
-    const shared = [...byPlace].flatMap(([other, same]) =>
-      other === undefined
-        ? []
-        : `- As for \`${other}\`: ${same.map(({ name }) => `\`${name}\``).join(', ')}.`,
+    const lines: string[] = []
+    const elsewhere = new Map<string, string[]>()
+    for (const member of members) {
+      const known = this.#described.get(placeOf(member))
+      const line = known === undefined ? this.#lineOf(member, path) : ''
+      // Two fixtures may each declare a method, with the same signature and comment.
+      const section = known ?? this.#described.getOrInsert(line, path)
+      this.#described.set(placeOf(member), section)
+      if (known === undefined && section === path) lines.push(line, ...below(member))
+      else elsewhere.getOrInsert(section, []).push(`\`${member.name}\``)
+    }
+    const shared = [...elsewhere].map(
+      ([other, names]) => `- As for \`${other}\`: ${names.join(', ')}.`,
     )
     return [...lines, ...shared].join('\n')
   }
 
   #lineOf(member: TypeSymbol, owner: string): string {
     const checker = this.#checker
-    this.#described.set(placeOf(member), owner)
     const type = checker.getTypeOfSymbol(member)
     const [signature] = this.#signaturesOf(type)
     const parameters = signature?.getParameters().map((one) => this.#parameterOf(one))
@@ -224,13 +228,7 @@ class Reference {
     if (members.every(({ declarations }) => declarations[0]?.path.includes('/lib/cluster/')))
       return ''
     const key = members.map(placeOf).join()
-    const known = this.#found.get(key)
-    // The description of the fixture says once what every fault returns.
-    if (known)
-      return path.startsWith('faults.') || path.endsWith('underLoad()')
-        ? ''
-        : `See \`${known.path}\`.`
-    this.#found.set(key, { type, path })
+    if (!this.#found.has(key)) this.#found.set(key, { type, path })
     return ''
   }
 

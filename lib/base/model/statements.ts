@@ -36,7 +36,7 @@ export function uses(statement: string, name: 'key' | 'id'): boolean {
 
 const columnType = z.enum(['text', 'uuid', 'bigint', 'int']).meta({ default: 'text' })
 
-/** A team's own statements as the load: docs/reference/short-loads.md. */
+/** A team's own statements as the load: docs/reference/loads.md. */
 export const statementsSchema = z.strictObject({
   /** Stores a new `:id` under a `:key`. In SQL, a list of statements is one transaction. */
   write: z

@@ -137,7 +137,7 @@ const database = z.strictObject({
   replication: replicationSchema.exactOptional(),
   /** The file of [your own load](../scenarios/own-load.md). The run must deploy the database. */
   load: loadFileSchema.exactOptional(),
-  /** A [short form](short-loads.md) of `load`. */
+  /** A [short form](loads.md#statements) of `load`. */
   statements: statementsSchema.exactOptional(),
   /** The operations a second of all zones together, for a test with [your real load](../guides/real-load.md). */
   rate: rateSchema.exactOptional(),

@@ -36,7 +36,7 @@ ${missing.length === 0 ? '' : `\nNot measured: ${missing.map(({ name }) => `\`${
   The **heal** brings the zone back. After the heal, the client in that zone counts too.
 - **Writes lost** counts acknowledged writes, of all that were acknowledged in the trial.
 - **Result** judges these trials by [the usual rules](../concepts/trials.md), and names the cause of a failure. "Survives" needs a run that tries every zone.
-- **Release** is the version of zonefall that measured the row. 0.5.0 changed how downtime is counted, 0.6.0 the clients' load, and 0.8.0 moves a lost zone's load to the others. So an older row can differ from your run.
+- **Release** is the version of zonefall that measured the row. Later releases have changed the load and how downtime is counted, so an older row can differ from your run.
 
 Each figure is one trial, with 20 operations a second from each zone and little data. Times can differ widely between trials, because the setup's timers and those of Kubernetes add up.
 The second fault may also follow a failover by seconds.

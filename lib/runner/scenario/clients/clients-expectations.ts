@@ -173,7 +173,7 @@ export class ClientsExpectations extends Expectations {
 
   /**
    * The clients of these zones were served, from the injection of each fault until everything was
-   * back and service was steady. [Clients](../scenarios/clients.md#availability) has the default limits.
+   * back and service was steady. It has [default limits](clients.md#limits-on-downtime).
    * Failures count from the injection, but answers only between the fault's effect and its heal.
    */
   async toHaveBeenAvailableIn(zones: Zones, options: AvailableOptions = {}): Promise<void> {

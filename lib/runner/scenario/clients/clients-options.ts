@@ -51,7 +51,7 @@ export type ApplicationOptions = OptionsOf<typeof APPLICATION_OPTIONS>
 /** A database refuses those for which it has no setting. */
 export const DATABASE_OPTIONS = {
   ...OF_ALL_CLIENTS,
-  /** A [short form](short-loads.md) of `load`. */
+  /** A [short form](loads.md#statements) of `load`. */
   statements: z.union([statementsSchema, z.literal(false)]).optional(),
   consistency: consistencySchema.optional(),
   replication: replicationSchema.optional(),

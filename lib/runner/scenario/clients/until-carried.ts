@@ -169,7 +169,7 @@ function notCarried(clients: RunningClients, offered: number, seen: Seen): Error
     hint:
       served.length === 0
         ? 'Check the settings writesTo and readsFrom.'
-        : `Lower the rate, or give the servers more CPU or faster volumes. If they are idle, each write takes too long for the clients' connections: ${ownFile('docs/guides/real-load.md')}`,
+        : `Lower the rate, or give the servers more CPU or faster volumes. If they are idle, each write takes too long for the clients' connections: ${ownFile('docs/reference/clients.md')}`,
   })
 }
 
