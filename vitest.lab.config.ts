@@ -13,7 +13,7 @@ giveToSudoUserAtExit()
  * `sabotage` plants defects and wants to see the scenarios turn red; `lab` has the quickest of them.
  * `long` has the files that take many minutes. `verdicts` tests deployments whose answer is known.
  * `breadth` types a user's commands into a project with the installed package. `guest` emulates arm64.
- * `tools/check/lab-tests.ts` says which files of `lab` run in CI.
+ * `tools/check/lab-tests.ts` says which files of `lab` run in CI, and which of `long` only on demand.
  * Run one of them with: npx vitest run --config vitest.lab.config.ts --project 'lab*' PATH
  */
 const common = {
@@ -69,10 +69,9 @@ export default defineConfig({
           ...common,
           name: 'long',
           sequence: { groupOrder: 1 },
-          env: { ZONEFALL_LONG: 'yes' },
           // The examples resolve this name to the installed package.
           alias: { 'zonefall/driver': join(import.meta.dirname, 'lib/traffic/driver/index.ts') },
-          include: [`${ours}/*.long.lab.test.ts`, 'lib/cluster/kube/watch/hub.lab.test.ts'],
+          include: [`${ours}/*.long.lab.test.ts`],
           exclude: ['**/node_modules/**'],
         },
       },

@@ -53,7 +53,10 @@ async function setUp(lab: NewEksCluster): Promise<number> {
   return 0
 }
 
-/** `npm run night`: a run with `--target eks` on the unkind lab, set up as docs/start/eks.md says. */
+/**
+ * Runs the nightly tier with `--target eks` on the unkind lab, set up as docs/start/eks.md says. It
+ * runs `doctor` first, and the audit last. The arguments are those of `run`.
+ */
 async function night(args: readonly string[]): Promise<number> {
   if (args.includes('--help')) return zonefall({ env: {} }, ['run', '--help'])
   await using lab = await startNewEksCluster(

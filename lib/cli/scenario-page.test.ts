@@ -8,7 +8,7 @@ import { describedAs, scenarioPage } from './scenario-page.ts'
 const scenarios = await collectScenarios()
 const read = (file: string): Promise<string> => readFile(join(INSTALL_ROOT, file), 'utf8')
 
-test('scenarios/README.md is up to date: npm run scenarios-page', async () => {
+test('scenarios/README.md is up to date: npx zonefall list --markdown writes it', async () => {
   expect(await read('scenarios/README.md')).toBe(scenarioPage(scenarios))
 })
 

@@ -42,7 +42,7 @@ export function scenarioPage(all: readonly ScenarioInfo[]): string {
   )
   return `${[
     '# Scenarios',
-    '<!-- Generated: npm run scenarios-page -->',
+    '<!-- Generated: npx zonefall list --markdown -->',
     `${scenarios.length} scenarios in ${files.size} files: ${perTier.join(', ')}. A tier includes the ones before it.`,
     '    npx zonefall run cassandra/process     # the scenarios of one file\n' +
       '    npx zonefall run --tier nightly        # all but the longest',

@@ -4,7 +4,11 @@ import type { Job } from '../nights/job.ts'
 import { ZONES } from '../nights/schedule.ts'
 import { GOOD_NIGHT, GOOD_OUTAGE, SizedCluster } from './sized-cluster.ts'
 
-/** Nights in a row under Karpenter's real controllers, which consolidate at once. */
+/**
+ * Nights in a row under Karpenter's real controllers, which consolidate at once. Their provider is
+ * `lab/artifacts/karpenter`. The first night has an empty, tainted NodePool that allows small
+ * instances, and the second one a pool that a growing neighbour has filled.
+ */
 const NIGHTS = [
   { night: 1, database: 'cassandra', pool: 'db' },
   { night: 2, database: 'etcd', pool: 'shared' },

@@ -11,6 +11,7 @@ import { CASES } from './cases.ts'
 import { copyExamples } from './install.ts'
 import { shownBy } from './shown-by.ts'
 
+/** Reads the runs of a case, and keeps their folders in `reports/breadth/runs/`. */
 async function runsIn(reports: string, folder: string) {
   const dirs = globSync('[0-9]*/run.json', { cwd: reports }).map((file) =>
     join(reports, dirname(file)),

@@ -26,7 +26,7 @@ export const CRASH_FAULTS = [
 ] as const
 export type CrashFaultName = (typeof CRASH_FAULTS)[number]
 
-/** The faults of `npm run crash-test`. */
+/** The faults of the crash test. */
 export const SINGLE_FAULTS = CRASH_FAULTS.filter((name) => name !== EVERY_KIND)
 
 /**

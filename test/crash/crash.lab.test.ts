@@ -7,7 +7,7 @@ import { TRIED_UNDOS } from './crash-every-kind.ts'
 import { OBSERVED } from './crash-hook.ts'
 
 /**
- * One crash for every kind of undo that faults have. `npm run crash-test` also crashes
+ * One crash for every kind of undo that faults have. `test/crash/main.ts` also crashes
  * the faults between their steps, but takes long.
  */
 let bench: CrashBench

@@ -22,9 +22,23 @@ import {
 } from './crash-faults.ts'
 
 /**
- * `npm run crash-test`: kills the supervisor at the journal steps of each fault, then has the
- * changes undone and checks that everything is as before. It prints one line per case, and as the
- * last line `N passed, N failed, N skipped`.
+ * The crash test kills the supervisor at the journal steps of each fault. One case does this:
+ *
+ * 1. It deploys a StatefulSet with a row on each volume, and starts a run that causes the fault and
+ *    heals it.
+ * 2. It kills the supervisor before or after one write to the journal, or when the fault is
+ *    observed. Ten seconds later, no process of the run may be left.
+ * 3. It recovers in one of four ways: by `cleanup`, by the next run, by a second clean-up after a
+ *    killed one, or by `cleanup` without the run's folder.
+ * 4. It checks that every node is usable, that every pod can read its row and write, and that the
+ *    run has left nothing behind.
+ *
+ * A case also fails if its scenario fails before the kill, or if it never reaches a named step. With
+ * `--every-step`, which takes over three hours for all faults, the journal may have no line that the
+ * test has no step for. It prints one line per case, and last `N passed, N failed, N skipped`.
+ *
+ * The test can't show that a journal survives a power cut, because SIGKILL loses nothing that was
+ * written. That depends on the fsync in `lib/base/std/ndjson.ts`.
  */
 
 /** More steps than any fault has. It stops the test if a run never ends. */
@@ -131,7 +145,7 @@ function print(id: string, recovery: Recovery, outcome: CrashOutcome): void {
 }
 
 function parse(): Flags {
-  const program = new Command('npm run crash-test --')
+  const program = new Command('npx node test/crash/main.ts')
     .description("Kills the supervisor at the steps of each fault's journal; needs the lab.")
     .option('--fault <name>', 'this fault alone; may be given more than once', addFault)
     .option('--step <step>', 'this step alone: a name from --list, or a number from 1', parseStep)
@@ -142,7 +156,7 @@ function parse(): Flags {
     .option('--list', 'print the faults and their default steps, and run nothing')
     .addHelpText(
       'after',
-      `\nFaults: ${NAMES.join(', ')}\n\nExample:\n  npm run crash-test -- --fault power-cut --step 3`,
+      `\nFaults: ${NAMES.join(', ')}\n\nExample:\n  npx node test/crash/main.ts --fault power-cut --step 3`,
     )
     .allowExcessArguments(false)
     .parse()

@@ -39,7 +39,7 @@ export interface Defect {
  * A run with planted defects. The scenarios of the defects must turn red, and all others must pass.
  */
 export interface DefectRun {
-  /** `check`: in every release check; `long`: once a week at night, and in `npm run sabotage`. */
+  /** `check`: in every release check; `long`: in the long suites. */
   readonly suite: 'check' | 'long'
   readonly defects: readonly string[]
   /** Ids of the scenarios, in the order of their file. */

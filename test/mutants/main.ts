@@ -7,7 +7,7 @@ import { INSTALL_ROOT } from '../../lib/base/std/installation.ts'
 import { findMutants, instrument, type Mutant } from './find-mutants.ts'
 
 /**
- * `npm run mutants -- [FILTER…]`: removes each condition of the verdict in turn, and wants a test to
+ * `npx node test/mutants/main.ts [FILTER…]`: removes each condition of the verdict in turn, and wants a test to
  * turn red. A filter is a part of a source's path.
  */
 

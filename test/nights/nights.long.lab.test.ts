@@ -20,7 +20,15 @@ import {
 } from './schedule.ts'
 import { DEFAULT_VERSION, LAB_VERSIONS } from '../../lib/base/model/kubernetes-version.ts'
 
-/** Nights in a row on one cluster where life goes on. CONTRIBUTING.md explains the variables. */
+/**
+ * Nights in a row on one unkind lab as EKS, where life goes on. The cluster has a default deny, a
+ * quota that demands limits, a dead metrics API, and a webhook that injects a sidecar. Every third
+ * night is cancelled, killed, or loses its consent. All others must pass with all three faults, and
+ * `report --history --fail-if-worse` must find them no worse.
+ *
+ * The seed decides the disturbances. With `GROUPS=1`, all zones are in one node group. `STORM=2`
+ * adds two drops or times of throttling to each stage of a night, which finds faults sooner.
+ */
 const {
   ZONEFALL_SEED: seed,
   ZONEFALL_NIGHTS: count,

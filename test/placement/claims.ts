@@ -1,4 +1,17 @@
-/** What zonefall claims about the places of pods, checked with the real scheduler. */
+/**
+ * What zonefall claims about the places of pods, checked with the real scheduler. The pods of made-up
+ * databases are pulled towards one zone, on nodes without kubelets.
+ *
+ * - If `survey` finds no risk of placement and has no doubt, the loss of any zone leaves a server and
+ *   a majority. Half is no majority, and a Pending pod has no vote.
+ * - If it reports `no-zone-spread`, some pull gives a zone more than its share.
+ * - After the test has followed a printed fix, the risk is gone, and the first claim holds.
+ * - With a StorageClass that doesn't wait for its pod, the first claim still holds, and `survey` has a
+ *   doubt only if a pod can stay Pending.
+ * - Pods that the scheduler can place get a lab, and none of them waits there for lack of nodes.
+ *
+ * `ZONEFALL_SEED` chooses other cases for the long test. Keep each finding as a unit test.
+ */
 import { stringify } from 'yaml'
 import { type Random, seededRandom } from '../../lib/base/std/random.ts'
 import { HOSTNAME_LABEL } from '../../lib/cluster/kube/autoscalers.ts'

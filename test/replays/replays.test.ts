@@ -20,7 +20,7 @@ const answers: typeof ANSWERS = {
 }
 const cases = Object.entries(answers).filter(([folder]) => recorded.includes(basename(folder)))
 
-test('each case that `npm run verdicts` leaves to a replay has a recording', () => {
+test('each case that the known verdicts leave to a replay has a recording', () => {
   const left = Object.keys(ANSWERS).filter((folder) => ANSWERS[folder]?.isReplayed)
   expect(cases.map(([folder]) => folder)).toEqual(expect.arrayContaining(left))
 })

@@ -13,7 +13,7 @@ const answerSchema = z.strictObject({
   sameAs: z.string().optional(),
   /** A replay covers it, and another case runs the same database, so this one needs no run. */
   isReplayed: z.boolean().optional(),
-  /** The nights leave it out, because this case or lab test gets the same answer from such a database. */
+  /** The long suites leave it out, because this case or lab test gets the same answer from such a database. */
   coveredBy: z.string().optional(),
   /** No survey of its files can see the reason, such as a goal, or clients that ask for less than the default. */
   needsRun: z.boolean().optional(),
@@ -30,7 +30,7 @@ export const ANSWERS: Readonly<Record<string, z.infer<typeof answerSchema>>> = z
   .record(z.string(), answerSchema)
   .parse(JSON.parse(readFileSync(join(INSTALL_ROOT, 'manifests/verdicts/answers.json'), 'utf8')))
 
-/** The cases that `npm run verdicts` runs. */
+/** The cases that can run on the lab. */
 export const VERDICT_CASES = Object.entries(ANSWERS).filter(
   ([, { sameAs, isReplayed }]) => !sameAs && !isReplayed,
 )

@@ -8,7 +8,7 @@ import { MAY_BE_BUILT, substitutesAmong } from './substitutes.ts'
 const areAllQuick = process.env['VERDICTS_QUICK'] !== undefined
 const wantsRealImages = process.env['VERDICTS_REAL_IMAGES'] !== undefined
 
-// These runs have the timers of EKS.
+// These runs have the timers of EKS. `npm run long` leaves out the cases with `coveredBy`.
 test.for(VERDICT_CASES)(
   '%s',
   { timeout: 40 * 60_000 },

@@ -23,7 +23,7 @@ const program = new Command('bench')
   .option('--repeat <n>', 'boots, or pairs to compare', Number, 3)
   .addHelpText(
     'after',
-    '\nExamples:\n  npm run bench -- boot --repeat 5\n  npm run bench -- compare HEAD~20 smoke',
+    '\nExamples:\n  npx node tools/bench/run.ts boot --repeat 5\n  npx node tools/bench/run.ts compare HEAD~20 smoke',
   )
   .parse()
 

@@ -1,3 +1,10 @@
+/**
+ * Runs the lab on an emulated arm64 machine that has only cgroup v2. That takes about two hours on two
+ * cores, so run it only after a change for arm64 or cgroup v2. It installs QEMU, lets the kernel run
+ * programs for arm64 until the next reboot, and builds the lab with `ZONEFALL_BUILD_FOR=arm64`.
+ *
+ *     npx vitest run --config vitest.lab.config.ts --project guest
+ */
 import { beforeAll, describe, expect, test } from 'vitest'
 import { guestsOfFile, HOUR_MS } from './guest-of-file.ts'
 import type { Guest } from './guest.ts'

@@ -59,12 +59,12 @@ test(
       skip('there is no Go to build actionlint with')
       return
     }
-    expect(WORKFLOWS).toHaveLength(6)
+    expect(WORKFLOWS).toHaveLength(5)
     expect(WORKFLOWS.flatMap((file) => lint(program, file))).toEqual([])
     for (const [file, right, wrong, named] of [
       ['docs/nightly.yml', 'id-token: write', 'id-tokens: write', 'id-tokens'],
       ['docs/nightly.yml', 'env.AWS_REGION', 'envs.AWS_REGION', 'envs'],
-      ['.github/workflows/night.yml', 'name: reports-', 'title: reports-', 'title'],
+      ['.github/workflows/week.yml', 'name: reports-', 'title: reports-', 'title'],
     ] as const) {
       const errors = lint(program, file, read(file).replace(right, wrong))
       expect(errors).toEqual([expect.stringContaining(named)])

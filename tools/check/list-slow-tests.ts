@@ -5,7 +5,7 @@ import { z } from 'zod'
 import { runTool, UsageError } from './run-tool.ts'
 import { asksForTools, unitTests } from './unit-tests.ts'
 
-new Command('npm run slow-tests')
+new Command('npx node tools/check/list-slow-tests.ts')
   .description('Writes the list of slow unit tests, from the times of the last check.')
   .parse()
 

@@ -7,8 +7,7 @@ import { makeProgram } from '../../lib/cli/program.ts'
 export const HAS_COMMANDS = /\.md$|^docs\/.*\.ya?ml$/
 
 /** The command line follows the call, up to the shell's next operator or the end of a sentence. */
-const CALL =
-  /\b(?:npx zonefall|npm test --|npm run zonefall --)(?=[ \t])((?:"\$\w+"|(?!\b\. )[^`#|;&)<>"])*)/g
+const CALL = /\b(?:npx zonefall|npm test --)(?=[ \t])((?:"\$\w+"|(?!\b\. )[^`#|;&)<>"])*)/g
 /** A word in capitals or a variable stands for what the reader fills in. */
 const PLACEHOLDER = /\$|…|^[A-Z_]+$/
 

@@ -5,7 +5,7 @@ import { join } from 'node:path'
 import { describe, expect, onTestFinished, test } from 'vitest'
 import { INSTALL_ROOT } from '../../lib/base/std/installation.ts'
 import { changeSince } from './git.ts'
-import { labTests, NOT_IN_CI, SECONDS, secondsInPairs } from './lab-tests.ts'
+import { labTests, NOT_IN_CI, ON_DEMAND, SECONDS, secondsInPairs } from './lab-tests.ts'
 import { LAB_BUDGET_SECONDS, selectionLines, selectLabTests } from './select.ts'
 import { SUITES } from './suites.ts'
 
@@ -48,6 +48,7 @@ describe('the lab tests of a change', () => {
     for (const { file } of TESTS) expect(text).toContain(`  ${file} (`)
     expect(text).toContain(`${TRIAL} (lib/base/std/ changed)`)
     expect(text).toMatch(/left to the release check:\n( {2}.*\n)* {2}tools\/package/)
+    expect(text).toMatch(/only with npm run long -- FILE:\n( {2}.*\n)* {2}test\/on-call/)
   })
 
   test('a changed test runs whatever the budget is, unless it is a long one', () => {
@@ -72,12 +73,18 @@ describe('the tables', () => {
     const folders = new Set(files.map((file) => file.replace(/[^/]*$/, 'source.ts')))
     const reached = [...folders]
       .map((path) => selectLabTests([path], TESTS))
-      .flatMap(({ chosen, left }) => [...chosen, ...left.filter(({ tier }) => tier === 'long')])
+      .flatMap(({ chosen, left }) => [
+        ...chosen,
+        ...left.filter(({ file }) => file.includes('.long.')),
+      ])
     expect(new Set(reached.map(({ file }) => file))).toEqual(new Set(TESTS.map(({ file }) => file)))
   })
 
   test('they name only tests that exist', () => {
-    const named = [...Object.values(SUITES).flat(), ...Object.keys({ ...NOT_IN_CI, ...SECONDS })]
+    const named = [
+      ...Object.values(SUITES).flat(),
+      ...Object.keys({ ...NOT_IN_CI, ...ON_DEMAND, ...SECONDS }),
+    ]
     expect(named.filter((start) => !TESTS.some(({ file }) => file.startsWith(start)))).toEqual([])
   })
 

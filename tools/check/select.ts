@@ -42,7 +42,7 @@ export function selectLabTests(
     )
     .toSorted((a, b) => a.rank - b.rank || a.seconds - b.seconds)
   const chosen: Affected[] = []
-  for (const test of affected.filter(({ tier }) => tier !== 'long')) {
+  for (const test of affected.filter(({ tier }) => tier === 'ci' || tier === 'release')) {
     const fits = secondsInPairs([...chosen, test]) <= budgetSeconds
     if (fits || test.rank === CHANGED_ITSELF) chosen.push(test)
   }
@@ -84,9 +84,10 @@ export function selectionLines({ chosen, left, unknown }: Selection): string[] {
     ...section(`These lab tests are chosen, and take about ${time}:`, chosen),
     ...section('These may break too, and are left to CI:', leftIn('ci')),
     ...section('These may break too, and are left to the release check:', leftIn('release')),
-    ...section('These may break too, and are left to the nights:', leftIn('long')),
+    ...section('These may break too, and are left to the long suites:', leftIn('long')),
+    ...section('These may break too, and run only with npm run long -- FILE:', leftIn('on-demand')),
     'CI also runs the smoke tier and all of its own lab tests.',
-    'The nights also run the other scenarios, the known verdicts, the crash test and the planted defects.',
+    'The long suites also have the breadth suite, the known verdicts, the crash test and the planted defects.',
   ]
 }
 

@@ -12,6 +12,7 @@ const PLACEMENT = 'test/placement/'
 const PREFLIGHT = 'lib/runner/preflight/'
 const MIGRATION = ['test/commands/migrate', 'fixtures/cassandra/migration/']
 const EXISTING = 'test/runs/existing'
+const ON_CALL = 'test/on-call/'
 
 /** Every lab test, with those that cross the most code first. */
 export const EVERYTHING: readonly string[] = [TRIAL, CRASH, PINS, '']
@@ -23,10 +24,10 @@ export const EVERYTHING: readonly string[] = [TRIAL, CRASH, PINS, '']
  */
 export const SUITES: Readonly<Record<string, readonly string[]>> = {
   'lib/traffic/agent/': ['test/runs/agents', TRIAL, SABOTAGE],
-  'lib/cluster/aws/': [EKS, CRASH, 'lib/runner/undo/', 'test/commands/migrate'],
+  'lib/cluster/aws/': [EKS, CRASH, 'lib/runner/undo/', 'test/commands/migrate', 'test/aws-cli/'],
   'lib/verdict/checkers/': [TRIAL, SABOTAGE],
   'lib/verdict/judge/': [TRIAL, SABOTAGE],
-  'lib/cli/': [PINS, COMMANDS, RUNS, PACKAGE],
+  'lib/cli/': [PINS, COMMANDS, RUNS, PACKAGE, 'test/aws-cli/'],
   'lib/runner/config/': [PINS, COMMANDS, PACKAGE],
   'lib/databases/': [
     TRIAL,
@@ -35,13 +36,23 @@ export const SUITES: Readonly<Record<string, readonly string[]>> = {
     'lib/discovery/existing/',
     'test/proof/',
     'test/slow-replica/',
+    'test/moco/',
     'fixtures/',
   ],
   'lib/traffic/driver-test/': ['lib/databases/', PACKAGE],
-  'lib/traffic/driver/': [TRIAL, PACKAGE, 'test/runs/agents', 'lib/databases/'],
+  'lib/traffic/driver/': [TRIAL, PACKAGE, 'test/runs/agents', 'lib/databases/', 'test/runs/login'],
   'lib/discovery/copy/': [],
   'lib/discovery/existing/': [EXISTING, 'test/commands/existing'],
-  'lib/faults/': [CRASH, TRIAL, 'lib/runner/scenario/faults/', RUNS, EKS],
+  'lib/faults/': [
+    CRASH,
+    TRIAL,
+    'lib/runner/scenario/faults/',
+    RUNS,
+    EKS,
+    ON_CALL,
+    'test/signals/',
+    'test/post-mortems/',
+  ],
   'lib/cluster/kube/': EVERYTHING,
   'lib/cluster/manifests/': [PREFLIGHT, 'lib/runner/scenario/deployment/', RUNS, TRIAL],
   'lib/migrate/': MIGRATION,
@@ -58,13 +69,14 @@ export const SUITES: Readonly<Record<string, readonly string[]>> = {
   'lib/runner/results/': [TRIAL, PINS, RUNS],
   'lib/discovery/rules/': [SURVEY, PLACEMENT, TRIAL, COMMANDS],
   'lib/runner/run/': [CRASH, 'lib/runner/undo/', 'lib/runner/supervisor/', PINS, RUNS],
-  'lib/runner/scenario/': [TRIAL, RUNS, SABOTAGE],
+  'lib/runner/scenario/': [TRIAL, RUNS, SABOTAGE, ON_CALL, 'test/neighbours/'],
   'lib/runner/scenario/fill/': ['test/under-load/filled', 'test/own-load/fill', TRIAL],
   'lib/cluster/scheduling/': [
     PLACEMENT,
     PREFLIGHT,
     'lib/runner/scenario/deployment/',
     'test/runs/cluster-access',
+    'test/autoscalers/',
   ],
   'lib/discovery/server-config/': [SURVEY, TRIAL, 'lib/discovery/existing/'],
   'lib/base/std/': EVERYTHING,

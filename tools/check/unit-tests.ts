@@ -3,7 +3,7 @@ import slowTests from './slow-tests.json' with { type: 'json' }
 
 export const UNIT_TESTS = '{lib,lab,fixtures,test,tools}/**/*.test.ts'
 
-/** The files that `npm run test:unit` leaves out, the slowest first. `npm run slow-tests` writes the list. */
+/** The files that `npm run test:unit` leaves out, the slowest first. `list-slow-tests.ts` writes the list. */
 export const SLOW_TESTS: readonly string[] = slowTests
 
 export const SETUP_FILES: readonly string[] = [

@@ -9,44 +9,59 @@ import { SINGLE_FAULTS } from '../../test/crash/crash-faults.ts'
 import { DEFECT_RUNS } from '../../test/defects/list.ts'
 import { VERDICT_CASES } from '../../test/verdicts/answers.ts'
 import { labTests } from '../check/lab-tests.ts'
-import { breadthSuite, longSuites } from './long-suites.ts'
+import { chooseParts, type Job } from './choose-parts.ts'
+import { longSuites, onDemand } from './long-suites.ts'
 import { type Part, totalMinutes } from './part.ts'
-import { dealToJobs, shareOn } from './shares.ts'
 
 const tests = labTests(INSTALL_ROOT)
 const scenarios = await collectScenarios()
-const everything = longSuites(tests, scenarios)
-const names = (some: readonly Part[]) => some.map(({ name }) => name).toSorted()
-const weekFrom = (day: number) =>
-  Array.from({ length: 7 }, (_, more) => new Date(Date.UTC(2027, 11, day + more)))
+const suites = longSuites(tests, scenarios)
+const check = { title: 'It', folder: '', parts: suites, onDemand: onDemand(tests, scenarios) }
+const everything = [...suites, ...check.onDemand]
+const names = (some: readonly Part[]): string[] => some.map(({ name }) => name).toSorted()
+const chosen = (...filters: string[]): readonly Part[] => chooseParts(check, { filters }).parts
 
-test.for([1, 5, 28])('the seven nights from December %d run each case once', (day) => {
-  const week = weekFrom(day).flatMap((date) => shareOn(date, everything))
-  expect(names(week)).toEqual([...new Set(names(everything))])
+test('the long suites together take at most 9 hours', () => {
+  expect(totalMinutes(chosen())).toBeLessThanOrEqual(9 * 60)
 })
 
-test('the breadth suite takes about three hours, and the nights run it too', () => {
-  const parts = breadthSuite(tests)
+test('the breadth suite takes about three hours, and is one of them', () => {
+  const parts = chosen('breadth')
   expect(parts).toHaveLength(CASES.length + Object.keys(PAGE_TESTS).length)
   expect(totalMinutes(parts)).toBeLessThanOrEqual(200)
-  expect(everything).toEqual(expect.arrayContaining(parts))
+  expect(suites).toEqual(expect.arrayContaining([...parts]))
 })
 
-test('all long suites together take at most 20 hours', () => {
-  expect(totalMinutes(everything)).toBeLessThanOrEqual(20 * 60)
+test('each part has a name of its own, under which its result is kept', () => {
+  expect(names(everything)).toEqual([...new Set(names(everything))])
 })
 
-test('no night runs a scenario that its sample is meant to fail', () => {
-  const words = everything.flatMap(({ name, command }) =>
-    name.startsWith('night:') ? command : [],
-  )
+test.for([
+  ['crash:zone-partition-', ['crash:zone-partition-without-ec2']],
+  ['test/runs/faults.long.lab.test.ts', ['on-demand:test/runs/faults']],
+  ['cassandra/machines/reboot', ['on-demand:as-eks/cassandra']],
+  ['on-demand', names(check.onDemand)],
+] as const)('the filter %s chooses its parts, and the title names it', ([filter, wanted]) => {
+  const { title, parts } = chooseParts(check, { filters: [filter] })
+  expect([title, names(parts)]).toEqual([`It (only ${filter})`, wanted])
+})
+
+test('a filter that matches nothing is refused, even beside a good one', () => {
+  expect(() => chosen('breadth', 'vitest.lab')).toThrow('No part matches vitest.lab.')
+})
+
+test('no part runs a scenario as on EKS that its sample is meant to fail', () => {
+  const words = chosen('as-eks').flatMap(({ command }) => command)
   const run = scenarios.filter(({ id }) => words.includes(id))
   expect(run.length).toBeGreaterThan(30)
   expect(run.filter(({ options }) => options.onlyAsked)).toEqual([])
 })
 
-test('a verdict that the nights leave out names a case that runs, and expects the same cause', () => {
-  const running = [...names(everything), ...tests.map(({ file }) => file)]
+test('a verdict that the suites leave out names a case that runs, and expects the same cause', () => {
+  const running = [
+    ...names(suites),
+    ...tests.flatMap(({ file, tier }) => (tier === 'ci' ? file : [])),
+  ]
   const covered = VERDICT_CASES.filter(([, { coveredBy }]) => coveredBy)
   expect(covered).not.toEqual([])
   for (const [, { coveredBy, cause }] of covered) {
@@ -56,42 +71,27 @@ test('a verdict that the nights leave out names a case that runs, and expects th
   }
 })
 
-test('new long tests get a night each, and move no case to another night', () => {
-  const added = ['a', 'lib/b', 'tools/z'].map(
-    (stem) => ({ file: `${stem}.long.lab.test.ts`, tier: 'long', seconds: 3000 }) as const,
-  )
-  const more = longSuites([...added, ...tests], scenarios)
-  const newOnes = weekFrom(1).flatMap((date) => {
-    const [before, after] = [names(shareOn(date, everything)), names(shareOn(date, more))]
-    expect(after).toEqual(expect.arrayContaining(before))
-    return after.filter((name) => !before.includes(name))
-  })
-  expect(newOnes.toSorted()).toEqual(['long:a', 'long:lib/b', 'long:tools/z'])
-})
-
-test("the workflow's jobs run the whole share, and end in time on a machine half as fast", () => {
-  const path = join(INSTALL_ROOT, '.github/workflows/night.yml')
+test("the workflow's jobs run all suites, and end in time on a machine half as fast", () => {
+  const path = join(INSTALL_ROOT, '.github/workflows/week.yml')
   const {
     strategy,
     steps,
     'timeout-minutes': timeout,
-  } = parse(readFileSync(path, 'utf8')).jobs.share
-  const count: number = strategy.matrix.job.length
-  expect(strategy.matrix.job).toEqual(Array.from({ length: count }, (_, before) => before + 1))
+  } = parse(readFileSync(path, 'utf8')).jobs.long
+  const indices: number[] = strategy.matrix.job
   const minutes = Number(/--minutes (\d+)/.exec(JSON.stringify(steps))?.[1])
   expect(minutes + 30).toBeLessThanOrEqual(Math.min(timeout, 360))
-  for (const date of weekFrom(1)) {
-    const share = shareOn(date, everything)
-    const jobs = dealToJobs(share, count)
-    expect(names(jobs.flat())).toEqual(names(share))
-    const longest = Math.max(...jobs.map((job) => totalMinutes(job)))
-    expect(2 * longest, `Add a job to ${path}.`).toBeLessThanOrEqual(minutes)
-  }
+  const jobs = indices
+    .map((index): Job => ({ index, count: indices.length }))
+    .map((job) => chooseParts(check, { filters: [], job }).parts)
+  expect(names(jobs.flat())).toEqual(names(suites))
+  const longest = Math.max(...jobs.map((job) => totalMinutes(job)))
+  expect(2 * longest, `Add a job to ${path}.`).toBeLessThanOrEqual(minutes)
 })
 
 test('some case names each long test, each fault and each scenario outside the tests of each zone', () => {
   const wanted = [
-    ...tests.filter(({ tier }) => tier === 'long').map(({ file }) => file),
+    ...tests.map(({ file }) => file).filter((file) => file.includes('.long.')),
     ...SINGLE_FAULTS,
     ...scenarios.filter(({ options }) => !options.onlyAsked).map(({ id }) => id),
   ]
@@ -123,8 +123,10 @@ test.for([
 ] as const)(
   'each part %s has the pattern of one test, and each test has a part',
   ([kind, titles]) => {
-    const selected = everything
-      .filter(({ name }) => name.startsWith(kind))
+    const selected = suites
+      .filter(
+        ({ name, command }) => name.startsWith(kind) && !command.some((word) => word in PAGE_TESTS),
+      )
       .map(({ command }) => titles.filter((title) => new RegExp(command.at(-1) ?? '').test(title)))
     expect(selected).toEqual(titles.map((title) => [title]))
   },

@@ -8,12 +8,12 @@ import { DEFECT_RUNS } from '../../test/defects/list.ts'
 import { VERDICT_CASES } from '../../test/verdicts/answers.ts'
 import type { LabTest } from '../check/lab-tests.ts'
 import { vitestOnLab } from '../check/steps.ts'
-import { npmScript, type Part, titled } from './part.ts'
+import { type Part, titled } from './part.ts'
 
-/** Only the plain lab has these, so `npm run night` skips the scenarios that need them. */
+/** Only the plain lab has these, so `tools/night.ts` skips the scenarios that need them. */
 const ONLY_ON_THE_LAB: readonly string[] = ['capacity', 'legacy', 'launch-legacy']
 
-/** The time to boot the lab of `npm run night`, and for its `init`, `doctor` and audit. */
+/** The time to boot the lab of `tools/night.ts`, and for its `init`, `doctor` and audit. */
 const NIGHT_SETUP_MINUTES = 2
 
 /** The median time of a crash, rounded up. */
@@ -21,23 +21,28 @@ const CRASH_MINUTES = 0.5
 /** One crash of a termination comes after its call, and then waits until its volume can move. */
 const TERMINATION_MINUTES = 7
 
-/** All cases of the long suites. A case must keep its name, because that decides its weekday. */
+/** The parts that `npm run long` runs without a filter. */
 export function longSuites(tests: readonly LabTest[], scenarios: readonly ScenarioInfo[]): Part[] {
+  const long = tests.filter(({ tier }) => tier === 'long')
   return [
     ...breadthCases(),
-    ...longTests(tests),
+    ...long.filter(({ file }) => file in PAGE_TESTS).map((test) => partOfFile('breadth', test)),
     ...crashes(),
     ...verdicts(),
     ...plantedDefects(scenarios),
-    ...nightlyTier(scenarios),
-    ...otherScenarios(scenarios),
+    ...long.filter(({ file }) => !(file in PAGE_TESTS)).map((test) => partOfFile('file', test)),
   ]
 }
 
-/** The parts of the breadth suite. */
-export function breadthSuite(tests: readonly LabTest[]): Part[] {
-  const pages = longTests(tests).filter(({ command }) => command.some((word) => word in PAGE_TESTS))
-  return [...breadthCases(), ...pages]
+/** The parts that don't fit into the long suites. Each is run after a change to what it tests. */
+export function onDemand(tests: readonly LabTest[], scenarios: readonly ScenarioInfo[]): Part[] {
+  return [
+    ...tests
+      .filter(({ tier }) => tier === 'on-demand')
+      .map((test) => partOfFile('on-demand', test)),
+    ...nightlyTier(scenarios),
+    ...otherScenarios(scenarios),
+  ]
 }
 
 function breadthCases(): Part[] {
@@ -55,9 +60,9 @@ function nightlyTier(scenarios: readonly ScenarioInfo[]): Part[] {
     (one) => !needsPlainLab(one) && (setupOfId(one.id) === 'cassandra' || !hasDefectRun(one)),
   )
   return [...Map.groupBy(nightly, ({ id }) => setupOfId(id))].map(([setup, ofSetup]) => ({
-    name: `night:${setup}`,
+    name: `on-demand:as-eks/${setup}`,
     minutes: minutesOf(ofSetup) + NIGHT_SETUP_MINUTES,
-    command: npmScript('night', ...demanding(ofSetup)),
+    command: ['node', 'tools/night.ts', ...demanding(ofSetup)],
     counts: 'step',
   }))
 }
@@ -97,21 +102,19 @@ function crashes(): Part[] {
     return {
       name: `crash:${name}`,
       minutes: Math.ceil(steps.length * CRASH_MINUTES) + waits + 1,
-      command: npmScript('crash-test', ...faults.flatMap((fault) => ['--fault', fault])),
+      command: ['node', 'test/crash/main.ts', ...faults.flatMap((fault) => ['--fault', fault])],
       counts: 'step',
     }
   })
 }
 
-function longTests(tests: readonly LabTest[]): Part[] {
-  // The project `long` also runs this file, with ten times as many disconnects.
-  const hub = { file: 'lib/cluster/kube/watch/hub.lab.test.ts', seconds: 180 }
-  return [...tests.filter(({ tier }) => tier === 'long'), hub].map(({ file, seconds }) => ({
-    name: `long:${file.replace(/(\.long)?\.lab\.test\.ts$/, '')}`,
+function partOfFile(suite: string, { file, seconds }: LabTest): Part {
+  return {
+    name: `${suite}:${file.replace('.long.lab.test.ts', '')}`,
     minutes: Math.ceil(seconds / 30) / 2,
     command: vitestOnLab('long', file),
     counts: 'vitest',
-  }))
+  }
 }
 
 function plantedDefects(scenarios: readonly ScenarioInfo[]): Part[] {
@@ -130,7 +133,7 @@ function plantedDefects(scenarios: readonly ScenarioInfo[]): Part[] {
   )
 }
 
-/** The full tier, and what `night` skips. The known verdicts cover the tests of each zone. */
+/** The full tier, and what `tools/night.ts` skips. The known verdicts cover the tests of each zone. */
 function otherScenarios(scenarios: readonly ScenarioInfo[]): Part[] {
   const others = scenarios.filter(
     (one) =>
@@ -139,9 +142,9 @@ function otherScenarios(scenarios: readonly ScenarioInfo[]): Part[] {
       (one.options.tier === 'full' || needsPlainLab(one)),
   )
   return [...Map.groupBy(others, ({ file }) => fileStem(file))].map(([stem, ofFile]) => ({
-    name: `scenarios:${stem}`,
+    name: `on-demand:scenarios/${stem}`,
     minutes: minutesOf(ofFile),
-    command: npmScript('zonefall', 'run', '--timers', 'short', ...demanding(ofFile)),
+    command: ['node', 'lib/cli/main.ts', 'run', '--timers', 'short', ...demanding(ofFile)],
     counts: 'step',
   }))
 }

@@ -30,10 +30,6 @@ export function partLines(parts: readonly Part[]): string[] {
   ]
 }
 
-export function npmScript(name: string, ...args: readonly string[]): Part['command'] {
-  return ['npm', 'run', name, ...(args.length === 0 ? [] : ['--', ...args])]
-}
-
 /** The pattern for one test. Before its title there may only be the name of a group. */
 export function titled(title: string): string {
   return `(^| )${title.replaceAll(/[^\w/-]/g, String.raw`\$&`)}$`

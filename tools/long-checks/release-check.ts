@@ -2,14 +2,14 @@ import { INSTALL_ROOT } from '../../lib/base/std/installation.ts'
 import { labTests, secondsInPairs } from '../check/lab-tests.ts'
 import { runTool } from '../check/run-tool.ts'
 import { vitestOnLab } from '../check/steps.ts'
-import { npmScript, type Part } from './part.ts'
-import { checkCommand, type CheckFlags, runCheck } from './run-check.ts'
+import type { Part } from './part.ts'
+import { parseFlags, runCheck } from './run-check.ts'
 
 const notInCi = labTests(INSTALL_ROOT).filter(({ tier }) => tier === 'release')
 const parts: readonly Part[] = [
   { name: 'smoke', minutes: 8, command: ['npm', 'test'], counts: 'step' },
-  { name: 'check', minutes: 19, command: npmScript('check'), counts: 'step' },
-  { name: 'mutants', minutes: 10, command: npmScript('mutants'), counts: 'step' },
+  { name: 'check', minutes: 19, command: ['npm', 'run', 'check'], counts: 'step' },
+  { name: 'mutants', minutes: 10, command: ['node', 'test/mutants/main.ts'], counts: 'step' },
   {
     name: 'lab',
     minutes: Math.ceil(secondsInPairs(notInCi) / 60),
@@ -18,8 +18,9 @@ const parts: readonly Part[] = [
   },
 ]
 
-const flags = checkCommand('release-check', "Runs the tests that the nights don't run.")
-  .parse()
-  .opts<CheckFlags>()
+const flags = parseFlags(
+  'release-check',
+  'Runs all of CI, the mutants, and the other lab tests that are not long.',
+)
 const check = { title: 'The release check', folder: 'reports/release-check', parts }
 await runTool((signal) => runCheck(check, flags, signal))

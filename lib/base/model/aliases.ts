@@ -185,5 +185,5 @@ export function withFormerFaults<T extends Faults>(faults: T): WithFormerFaults<
 /** Environment variables that have no effect anymore, and what to know instead. */
 export const FORMER_VARIABLES: Readonly<Record<string, string>> = {
   ZONEFALL_EBS_DRIVER: 'The lab always runs the upstream EBS CSI driver.',
-  ZONEFALL_SABOTAGE_SUITE: 'Use npm run sabotage.',
+  ZONEFALL_SABOTAGE_SUITE: 'Use npm run long -- sabotage.',
 }

@@ -3,7 +3,7 @@ import { expect, test } from 'vitest'
 import { extractWordings } from './testing/extract-wordings.ts'
 import { readWordings, wordingsTable } from './testing/wordings.ts'
 
-/** If this fails after an update, `npm run long -- scheduler-wordings -u` records the new texts. */
+/** If this fails after an update, `scheduler-wordings.long.lab.test.ts` records the new texts. */
 test('the Kubernetes of the lab says what is recorded of its version', async () => {
   const goMod = new URL('../../../lab/artifacts/go/go.mod', import.meta.url)
   const [, version = ''] = /k8s\.io\/kubernetes (v\S+)/.exec(await readFile(goMod, 'utf8')) ?? []

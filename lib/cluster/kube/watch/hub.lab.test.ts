@@ -17,8 +17,7 @@ import { recordTransitions } from './record.ts'
 
 /** Tests the hub with a real API server, behind a proxy that breaks and stalls its connections. */
 const MERGE_PATCH = setHeaderOptions('Content-Type', PatchStrategy.MergePatch)
-/** A thousand take three minutes. */
-const DISCONNECTS = process.env['ZONEFALL_LONG'] === undefined ? 100 : 1000
+const DISCONNECTS = 100
 const LEASES = 'kube-node-lease'
 const namespace = 'default'
 

@@ -16,7 +16,7 @@ export interface Wording {
 /** Wordings by the minor version that has them, such as `1.36`. */
 export type WordingsByVersion = ReadonlyMap<string, readonly Wording[]>
 
-/** The texts in the source of each supported version. A test of `npm run long` records them. */
+/** The texts in the source of each supported version. A long test records them. */
 export const RECORDED_WORDINGS = fileURLToPath(new URL('scheduler-wordings.tsv', import.meta.url))
 
 /** Reads the table. Each line has the versions, the point, the file and the text of one wording. */
