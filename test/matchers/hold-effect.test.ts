@@ -51,6 +51,7 @@ test.for<[string, Case, RegExp[]]>([
   expect(evidence.filter(({ check }) => check === HOLD_EVIDENCE)).toEqual(
     wanted.map((text) => ({
       check: HOLD_EVIDENCE,
+      atMs: expect.any(Number),
       verdict: 'true',
       summary: expect.stringMatching(text),
     })),

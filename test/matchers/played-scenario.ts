@@ -44,7 +44,7 @@ export class Stage extends MadeUpCluster {
   constructor(timeline: Timeline, evidence: Evidence[]) {
     const control = {
       info: { id: SCENARIO, options: { faults: FAULT_NAMES } },
-      evidence: (item: Evidence) => void evidence.push(item),
+      evidence: (item: Evidence) => void evidence.push({ atMs: timeline.nowMs(), ...item }),
       load: (collect: () => ScenarioLoad) => this.loads.push(collect),
       undoAtEnd: (undo: () => unknown) => this.undos.unshift(undo),
     }
@@ -118,8 +118,11 @@ export async function play(body: (stage: Stage) => Promise<unknown>) {
     const { fields: verdict, evidence: judged } = judgeScenario({
       evidence,
       declaredFaults: [],
-      // These tests don't ask when a check has looked.
-      faults: faultState.caused.map(({ name, beganAtMs }) => ({ name, beganAtMs, seenAtMs: 0 })),
+      faults: faultState.caused.map(({ name, beganAtMs, seenAtMs }) => ({
+        name,
+        beganAtMs,
+        seenAtMs,
+      })),
       demands: demandsOf(run.options, state.file),
       loads: stage.loads.map((collect) => collect()),
       errors: { body: ended },

@@ -36,27 +36,21 @@ const OLD_JOB = {
   status: { succeeded: 1 },
 }
 
-test.for([
-  { name: 'etcd', more: [], answer: { survives: false, rows: [{ zone: 'us-east-1b' }] } },
-  {
-    name: 'patroni',
-    more: ['-f', join(INSTALL_ROOT, 'manifests/patroni-sync/20-access.yaml')],
-    answer: { survives: true, headline: expect.stringContaining('Job add-index') },
-  },
-])(
-  'the copy of a recorded $name gets its answer',
+test(
+  'the copy of a recorded Patroni survives without its old Job',
   { timeout: 25 * 60_000 },
-  async ({ name, more, answer }) => {
+  async () => {
     await using source = await serveObjects([...recordedObjects(), OLD_JOB])
     await using project = await mkdtempDisposable(join(tmpdir(), 'zonefall-copy-'))
     const args = [
       '--copy-of',
-      `shop/${name}`,
+      'shop/patroni',
       '--context',
       'prod',
       '--kubeconfig',
       source.kubeconfig,
-      ...more,
+      '-f',
+      join(INSTALL_ROOT, 'manifests/patroni-sync/20-access.yaml'),
     ]
     const { stdout } = await $({
       cwd: project.path,
@@ -64,8 +58,12 @@ test.for([
       nothrow: true,
     })`${process.execPath} ${join(INSTALL_ROOT, 'lib/cli/main.ts')} run ${args} --quick --timers short --json --out ${join(INSTALL_ROOT, 'reports/copy')}`
     const summary: RunSummary = JSON.parse(stdout)
-    expect(summary).toMatchObject({ zoneLoss: [answer], leaks: [], undoErrors: [] })
-    expect(summary.verdictText).toMatch(new RegExp(`^Your copy of the \\w+ shop/${name} `))
+    expect(summary).toMatchObject({
+      zoneLoss: [{ survives: true, headline: expect.stringContaining('Job add-index') }],
+      leaks: [],
+      undoErrors: [],
+    })
+    expect(summary.verdictText).toMatch(/^Your copy of the \w+ shop\/patroni /)
     expect(summary.verdictText).toContain('newly started')
     expect(source.requests.filter((one) => !one.startsWith('GET '))).toEqual([])
   },

@@ -1,1 +1,2 @@
-export default process.env['RTO'] ? { goals: { rto: process.env['RTO'] } } : {}
+/** Makes this folder a project of its own. */
+export default {}

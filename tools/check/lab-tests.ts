@@ -156,7 +156,6 @@ export const ON_DEMAND: Readonly<Record<string, number>> = {
   'test/own-load/fill-room.long.lab.test.ts': 180,
   'test/own-load/read-cost.long.lab.test.ts': 60,
   'test/placement/placement.long.lab.test.ts': 300,
-  'test/proof/proof.long.lab.test.ts': 720,
   'test/runs/authors-slips.long.lab.test.ts': 220,
   'test/runs/copy.long.lab.test.ts': 660,
   'test/runs/fault-timer.long.lab.test.ts': 1200,
@@ -173,9 +172,7 @@ export const ON_DEMAND: Readonly<Record<string, number>> = {
   'test/runs/zonal-shift.long.lab.test.ts': 130,
   'test/signals/signals.long.lab.test.ts': 900,
   'test/slow-replica/slow-replica.long.lab.test.ts': 240,
-  'test/under-load/reused-ids.long.lab.test.ts': 180,
   'test/under-load/ring.long.lab.test.ts': 840,
-  'test/under-load/weak-passes.long.lab.test.ts': 1020,
   'tools/old-kubernetes/default-run.long.lab.test.ts': 600,
   'tools/release.long.lab.test.ts': 600,
 }

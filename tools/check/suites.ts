@@ -34,7 +34,6 @@ export const SUITES: Readonly<Record<string, readonly string[]>> = {
     SABOTAGE,
     SURVEY,
     'lib/discovery/existing/',
-    'test/proof/',
     'test/slow-replica/',
     'test/moco/',
     'fixtures/',

@@ -94,7 +94,7 @@ export async function causeCustomFault(
  *
  * @returns a function that says whether a probe has restarted the target, or without one any server
  */
-async function watchProbes(
+export async function watchProbes(
   context: ActionContext,
   target: unknown,
 ): Promise<() => Promise<boolean>> {

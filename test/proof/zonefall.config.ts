@@ -1,2 +1,0 @@
-/** Makes this folder a project of its own. */
-export default {}
