@@ -3,12 +3,16 @@ export const ROW_BYTES = 1024
 export const ROWS_IN_A_BLOCK = 1024
 export const BLOCK_BYTES = ROW_BYTES * ROWS_IN_A_BLOCK
 
-export const SIZE_EXPECTED = 'must be a size like 500Mi, 2Gi or 1Ti'
+export const SIZE_EXPECTED = 'must be a size like 500Mi, 2Gi or 2G, and at least 1Mi'
 
-/** The bytes of a size such as `2Gi`; undefined for any other text, and for less than a block. */
+/**
+ * The bytes of a size as Kubernetes or our reports write it: `2Gi`, `2G`, `2.0 GiB`. Undefined for any other
+ * text, and for less than a block.
+ */
 export function parseSize(text: string): number | undefined {
-  const [, amount, unit = ''] = /^(\d+(?:\.\d+)?)([MGT])i$/.exec(text) ?? []
-  const bytes = Math.round(Number(amount) * 1024 ** (2 + 'MGT'.indexOf(unit)))
+  const [, amount, unit = '', binary] = /^(\d+(?:\.\d+)?) ?([kKMGT])(i?)B?$/.exec(text) ?? []
+  const power = 1 + 'KMGT'.indexOf(unit.toUpperCase())
+  const bytes = Math.round(Number(amount) * (binary ? 1024 : 1000) ** power)
   return bytes >= BLOCK_BYTES ? bytes : undefined
 }
 

@@ -1,6 +1,7 @@
 import { stat } from 'node:fs/promises'
 import { delimiter, dirname, extname, isAbsolute, join, relative, resolve } from 'node:path'
 import { pathToFileURL } from 'node:url'
+import type { z } from 'zod'
 import { allDatabases, setDefinitions } from '../../discovery/recognition/known-databases.ts'
 import { PreflightError } from '../../base/model/errors.ts'
 import { importUserFile } from '../../base/std/import-user-file.ts'
@@ -130,9 +131,24 @@ function lineOf(error: unknown, path: string): string {
   return /^(?:\?version=[^:]*)?(:\d+)/.exec(place)?.[1] ?? ''
 }
 
+const TYPES: Readonly<Record<string, string>> = {
+  array: 'a list',
+  boolean: 'true or false',
+  int: 'a whole number',
+  object: 'an object',
+  record: 'an object',
+  string: 'a text in quotes',
+}
+
+/** The message for a value of the wrong type, unless its setting has one. */
+function wrongType(issue: z.core.$ZodRawIssue): string | undefined {
+  if (issue.code !== 'invalid_type') return undefined
+  return `must be ${TYPES[issue.expected] ?? `a ${issue.expected}`}`
+}
+
 /** An error names the variable if the environment has the wrong setting, otherwise the file. */
 function check(settings: unknown, path: string, env: NodeJS.ProcessEnv): Settings {
-  const result = settingsSchema.safeParse(settings)
+  const result = settingsSchema.safeParse(settings, { error: wrongType })
   if (result.success) return result.data
   const [issue] = result.error.issues
   const reason = issue?.code === 'invalid_key' ? issue.issues[0] : issue

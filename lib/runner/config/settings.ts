@@ -28,8 +28,8 @@ const pattern = z.string().refine((text) => {
 }, 'is not a regular expression')
 
 const duration = z
-  .string()
-  .regex(/^(?!0+(\.0+)?[smh])\d+(\.\d+)?[smh]$/, 'must be a time like 90s, 20m or 2h')
+  .string('must be a time like 90s, 20m or 2h')
+  .regex(/^(?!0+(\.0+)?[smh])\d+(\.\d+)?[smh]$/)
 
 const NO_RPO = 'must be 0, or a time like 10s'
 
