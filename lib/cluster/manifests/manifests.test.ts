@@ -139,6 +139,11 @@ describe('parseManifests', () => {
 
   test.for<[string, string, string]>([
     ['5', 'an object is missing.', 'helm template'],
+    ['apiVersion: v1\nkind: Service\nmetadata:\nname: a', 'metadata is missing.', 'metadata.name'],
+    ['apiVersion: a.io/v1\nkind: A\nmetadata:\n', 'metadata is missing.', 'metadata.name'],
+    ['apiVersion: a.io/v1\nkind: A\nmetadata:\n  name:\n', 'name is missing.', 'metadata.name'],
+    ['apiVersion: v1\nkind: Service\nmetadata: {name: ""}', 'name is missing.', 'metadata.name'],
+    ['apiVersion: v1\nkind: Service\nmetadata:\n  name:a', 'metadata must be a map.', 'name: NAME'],
     ['replicas: 3', 'apiVersion, kind, metadata is missing.', '-f CHART --values FILE'],
     [
       'apiVersion: v1\nkind: Service\nmetadata: {name: no}\n',

@@ -163,7 +163,9 @@ export function parseManifests(
   }
 }
 
-const NAME_HINT = 'Give it a metadata.name: other objects can’t refer to a name that is generated.'
+const NAME_HINT =
+  'Give it a metadata.name, indented below metadata. Other objects can’t refer to a name that is generated.'
+const MAP_HINT = 'Write name: NAME below it, indented and with a space after the colon.'
 const VALUES_HINT = 'If these are the values of a Helm chart, use -f CHART --values FILE.'
 const HELM_HINT =
   'If this is part of a Helm chart, give -f the folder with its Chart.yaml, or the output of helm template.'
@@ -199,23 +201,8 @@ function objectsOf(value: unknown, originOf: (part: unknown) => string): Manifes
       hint: 'Put the objects under items, in an object with apiVersion: v1 and kind: List.',
     })
   }
-  const parsed = objectSchema.safeParse(withJobName(withoutNulls(value)))
-  if (!parsed.success) {
-    const { issues } = parsed.error
-    const missing = issues.filter(({ message }) => message.endsWith('received undefined'))
-    const names = (missing.length > 0 ? missing : issues).map(({ path }) => path.join('.'))
-    const isOther = names.some((name) => name !== 'metadata.name')
-    const mayBeValues = names.includes('apiVersion') && names.includes('kind')
-    const otherHint = mayBeValues ? VALUES_HINT : HELM_HINT
-    throw missing.length > 0 || names.includes('')
-      ? new PreflightError(
-          `${origin}: this is not a Kubernetes object: ${names.join(', ') || 'an object'} is missing.`,
-          { hint: isOther ? otherHint : NAME_HINT },
-        )
-      : new PreflightError(`${origin}: ${names.join(', ')} must be a string.`, {
-          hint: QUOTES_HINT,
-        })
-  }
+  const parsed = objectSchema.safeParse(withJobName(withoutNulls(value)), { reportInput: true })
+  if (!parsed.success) throw noObjectError(origin, parsed.error.issues)
   addSecretsOf(parsed.data)
   if (otherHookSchema.safeParse(parsed.data.metadata['annotations']).success) return []
   const noText = findNoText(parsed.data)
@@ -230,6 +217,22 @@ function objectsOf(value: unknown, originOf: (part: unknown) => string): Manifes
   // The schema has checked everything that the type requires. The API server checks the rest.
   // oxlint-disable-next-line typescript/no-unsafe-type-assertion
   return [{ object: parsed.data as ManifestObject['object'], origin }]
+}
+
+function noObjectError(origin: string, issues: readonly z.core.$ZodIssue[]): PreflightError {
+  const missing = issues.filter(({ input, path }) => (input ?? '') === '' || path.length === 0)
+  const names = (missing.length > 0 ? missing : issues).map(({ path }) => path.join('.'))
+  if (missing.length === 0) {
+    return names.includes('metadata')
+      ? new PreflightError(`${origin}: metadata must be a map.`, { hint: MAP_HINT })
+      : new PreflightError(`${origin}: ${names.join(', ')} must be a string.`, { hint: QUOTES_HINT })
+  }
+  const mayBeValues = names.includes('apiVersion') && names.includes('kind')
+  const otherHint = mayBeValues ? VALUES_HINT : HELM_HINT
+  return new PreflightError(
+    `${origin}: this is not a Kubernetes object: ${names.join(', ') || 'an object'} is missing.`,
+    { hint: names.every((name) => name.startsWith('metadata')) ? NAME_HINT : otherHint },
+  )
 }
 
 /** A hook of Argo CD often has a generated name. It may make the schema, and nothing refers to it. */

@@ -15,14 +15,15 @@ export const TEXTS: ReadonlySet<string> = new Set([
 
 /**
  * Removes fields that are null. For Kubernetes, `replicas:` without a value means no `replicas`.
- * So it is for the operators that zonefall knows. Other resources stay as they are, because null may have a meaning there.
+ * So it is for the operators that zonefall knows. Other resources lose only those of their metadata, because null may have a meaning elsewhere.
  */
 export function withoutNulls(object: unknown): unknown {
   if (isRecord(object) && operatorOfGroup(object['apiVersion'])) {
     return JSON.parse(JSON.stringify(object), (_key, value: unknown) => value ?? undefined)
   }
-  if (!isRecord(object) || !isKubernetesOwn(object['apiVersion'])) return object
-  return clean(object, '')
+  if (!isRecord(object)) return object
+  if (isKubernetesOwn(object['apiVersion'])) return clean(object, '')
+  return { ...object, metadata: clean(object['metadata'], '') }
 }
 
 function clean(value: unknown, key: string): unknown {
