@@ -8,7 +8,6 @@ const INSTEAD: Readonly<Record<string, string>> = {
   timeoutSeconds: "The clients' time limit holds for the whole call.",
 }
 
-/** `Array.from(list, random.uuid)` passes `undefined` and a position, which say nothing. */
 export function refuseSurplus(usage: string, surplus: readonly unknown[], hint: string = ''): void {
   if (surplus[0] === undefined) return
   throw new TypeError(`${usage} takes no further argument. ${hint}`.trim())

@@ -37,6 +37,16 @@ test('a query has its own consistency, or that of the clients', async () => {
   expect(levels).toEqual(['ALL', undefined])
 })
 
+test('a list can be mapped with the random tools', async () => {
+  // oxlint-disable-next-line typescript/unbound-method -- A load may pass them on like this.
+  const made = await callOn(NOTHING).run(async ({ query, random: { pick, uuid } }) => {
+    await query('x')
+    const ids = [...['shirt', 'hat'].map(uuid), ...Array.from(['shirt'], uuid)]
+    return { picked: [['red'], ['S']].map(pick), ids: new Set(ids).size }
+  })
+  expect(made).toEqual({ picked: ['red', 'S'], ids: 3 })
+})
+
 test.for<[Exclude<keyof LoadTools, 'random'> | keyof LoadTools['random'], unknown[], string]>([
   ['query', ['x', [], { consistency: 'all' }], '"all" is none of ONE, ALL'],
   ['query', ['x', [], { consistency: 5 }], '5 is none of ONE, ALL'],
@@ -66,6 +76,7 @@ test.for<[Exclude<keyof LoadTools, 'random'> | keyof LoadTools['random'], unknow
     ],
     'no further argument',
   ],
+  ['pick', [[1, 2, 3], 2], 'It picks one item'],
   ['uuid', [4], 'no further argument'],
 ])('%s%o is refused', async ([name, given, message]) => {
   const call = callOn(NOTHING).run(async (tools) =>

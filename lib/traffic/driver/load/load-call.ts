@@ -22,6 +22,7 @@ const LACKING = {
 const OWN_CONNECTION =
   "It called neither the query nor the fetch that it got. zonefall can't time, guard or judge a connection that your code opens by itself. Let your data layer send its statements through query(), as in examples/scenarios/mysql/kysely.load.ts."
 const ISOLATION_HINT = 'For an isolation level, send SET TRANSACTION with query().'
+const PICK_HINT = 'It picks one item. As a callback, write (list) => random.pick(list).'
 
 /** One call of a team's `write` or `find`, with its tools. */
 export class LoadCall {
@@ -155,12 +156,14 @@ function randomTools(seed: string): LoadTools['random'] {
       const share = (random().int(2 ** 21) + random().next()) / 2 ** 21
       return min + Math.floor(share * (max - min + 1))
     },
+    // `map` passes an item, its position and its list. Those ask for nothing.
     pick(items, ...surplus: unknown[]) {
-      refuseSurplus('random.pick(list)', surplus)
+      const isMapped = Array.isArray(surplus[1]) && surplus[1].includes(items)
+      if (!isMapped) refuseSurplus('random.pick(list)', surplus, PICK_HINT)
       return random().pick(items)
     },
     uuid(...surplus: unknown[]) {
-      refuseSurplus('random.uuid()', surplus)
+      if (typeof surplus[1] !== 'number') refuseSurplus('random.uuid()', surplus)
       return `${hex(8)}-${hex(4)}-1${hex(3)}-8${hex(3)}-${hex(6)}${hex(6)}`
     },
   }
