@@ -32,7 +32,9 @@ export async function listScenarios(
   const isForLab = flags.target === 'lab' && command.getOptionValueSource('target') === 'cli'
   if (flags.suites) return listSuites(filters, flags, isForLab)
   if (flags.require) throw new PreflightError('list takes --require only with --suites.')
-  const selected = listed(await collectScenarios(undefined, filters), filters, flags)
+  const all = await collectScenarios(undefined, filters)
+  const isBare = filters.length === 0 && (flags.tier ?? flags.tags ?? flags.title) === undefined
+  const selected = isBare ? everything(all, flags) : chosen(all, filters, flags)
   if (flags.markdown) {
     const { scenarioPage } = await import('./scenario-page.ts')
     process.stdout.write(scenarioPage(selected))
@@ -43,24 +45,30 @@ export async function listScenarios(
     (flags.target ?? flags.context) === undefined
       ? selected
       : await (await import('../runner/plan/runs-where.ts')).judgeScenarios(selected, flags)
-  console.log(
-    flags.json
-      ? JSON.stringify(judged.map(withClaim), null, 2)
-      : table(firstTurns(judged, 1).filter((info) => !lacksFlag(info, {}))),
-  )
+  if (flags.json) return console.log(JSON.stringify(judged.map(withClaim), null, 2))
+  const rows = firstTurns(judged, 1).filter((info) => !lacksFlag(info, {}))
+  const shown = isBare ? prefer(rows, ({ isSample }) => !isSample) : rows
+  console.log(table(shown))
+  if (shown.length < rows.length) {
+    const samples = rows.length - shown.length
+    console.log(`\nzonefall also has ${samples} samples: npx zonefall list --samples`)
+  }
 }
 
-/** What a run would choose with these filters, tier and tags, or else everything. The samples come last. */
-function listed(
+function ownFirst(scenarios: readonly ScenarioInfo[]): ScenarioInfo[] {
+  return scenarios.toSorted((a, b) => Number(a.isSample ?? false) - Number(b.isSample ?? false))
+}
+
+function everything(all: readonly ScenarioInfo[], flags: ListFlags): readonly ScenarioInfo[] {
+  return flags.samples ? prefer(all, ({ isSample }) => isSample === true) : ownFirst(all)
+}
+
+/** What a run would choose with these filters, tier and tags. The samples come last. */
+function chosen(
   all: readonly ScenarioInfo[],
   filters: readonly string[],
   flags: ListFlags,
 ): readonly ScenarioInfo[] {
-  const ownFirst = (scenarios: readonly ScenarioInfo[]): ScenarioInfo[] =>
-    scenarios.toSorted((a, b) => Number(a.isSample ?? false) - Number(b.isSample ?? false))
-  if (filters.length === 0 && (flags.tier ?? flags.tags ?? flags.title) === undefined) {
-    return flags.samples ? prefer(all, ({ isSample }) => isSample === true) : ownFirst(all)
-  }
   const everyTrial = trialFlags(() => true)
   const { selected, notes, existing } = chooseAsked(all, {
     tier: 'full',

@@ -106,6 +106,6 @@ function withText(all: readonly ScenarioInfo[], filter: string): ScenarioInfo[] 
 
 function hintForPath({ path, line }: PathFilter): string {
   return line === undefined
-    ? `No scenario file at or under ${path} declares one. npx zonefall list shows all scenarios.`
+    ? `No scenario file at or under ${path} declares one. npx zonefall list shows the scenarios.`
     : `No scenario begins at or before line ${line}. Omit the line to choose the whole file.`
 }

@@ -10,5 +10,5 @@ export function guessFilter(
     return [...parts, parts.slice(0, -1).join('/'), parts.slice(1).join('/'), id, file]
   })
   const guess = nearest(filter.toLowerCase(), [...new Set(choices)])
-  return `${guess === undefined ? '' : `Did you mean ${guess}? `}npx zonefall list shows all scenarios.`
+  return `${guess === undefined ? '' : `Did you mean ${guess}? `}npx zonefall list shows the scenarios.`
 }
