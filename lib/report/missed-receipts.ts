@@ -4,7 +4,7 @@ import type { MissedReceipt, MissedReceipts } from '../base/model/missed-receipt
 import type { ScenarioResult } from '../base/model/scenario.ts'
 import type { RunSummary } from '../base/model/summary.ts'
 import { writeFileAtomic } from '../base/std/atomic-file.ts'
-import { toCsv } from '../base/std/csv.ts'
+import { type CsvCell, toCsv } from '../base/std/csv.ts'
 import { slug } from '../base/std/ids.ts'
 import { cutLine } from '../base/std/text.ts'
 import { otherRunOf } from './parts.ts'
@@ -54,8 +54,9 @@ export async function keepMissedReceipts(
   const names = namesOf(all)
   const rows = all.map(({ fields, receipt, acknowledgedAt, zone, state, found }) =>
     names
-      .map((name) => cellOf(fields, name))
-      .concat(acknowledgedAt, zone, state, found?.row ?? '', found?.differences ?? '', receipt),
+      .map((name): CsvCell => cellOf(fields, name))
+      .concat(acknowledgedAt, zone, state, found?.row ?? '', found?.differences ?? '')
+      .concat({ json: receipt }),
   )
   const head = [...names, ...OWN_COLUMNS]
   try {

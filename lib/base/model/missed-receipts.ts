@@ -4,7 +4,7 @@ import { z } from 'zod'
 const missedReceiptSchema = z.object({
   /** The receipt's values as text, by the team's own names. */
   fields: z.record(z.string(), z.string()),
-  /** The same as JSON, as the operation log has it. */
+  /** The same as JSON, as the operation log has it, but without secrets. */
   receipt: z.string(),
   /** In ISO 8601, by the clock of the machine that runs zonefall. */
   acknowledgedAt: z.string(),

@@ -20,3 +20,19 @@ test.for([
 ] as const)('%j is written as %s', ([text, cell]) => {
   expect(toCsv([[text, '1']])).toBe(`\uFEFF${cell},1\r\n`)
 })
+
+test.for<unknown>([
+  { note: 'thanks ;-)' },
+  { 'a;=b': 'Paris; +33 1 23' },
+  '=1+1',
+  ' @a',
+  "'007",
+  -1_234_567_890_123_456,
+  1e21,
+])('a cell of JSON keeps %j, and begins no formula', (value) => {
+  const cell = toCsv([[{ json: JSON.stringify(value) }]])
+    .slice('\uFEFF"'.length, -'"\r\n'.length)
+    .replaceAll('""', '"')
+  expect(JSON.parse(cell)).toEqual(value)
+  expect(cell).not.toMatch(/^"\s*[=+\-@]|;/)
+})

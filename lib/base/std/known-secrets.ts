@@ -31,6 +31,10 @@ const SECRET_NAME = /(secret|password|passwd|token|access_key|api_?key|credentia
 const NO_SECRET_NAME =
   /^(old)?pwd$|_(file|path|dir|name|encryption)$|(pull|existing)_?secret$|(initial|cluster)_token$/i
 
+/** Names of fields whose values are secrets. `token` alone is not among them: Cassandra's tokens are evidence. */
+const SECRET_FIELD =
+  /^(password|passwd|passphrase|secret|authorization|credentials?|(client-?|private-?)key(-?data)?)$|secret-?access-?key|access-?key-?id|(session|bearer|id|refresh)-?token/i
+
 /** `password = value` in a file of settings. YAML takes a first `*`, `|` or `>` for syntax. */
 const PASSWORD_SETTING = /password["']?[ \t]*[=:][ \t]*["'*|>]?([^\s"']{3,})/gi
 
@@ -96,6 +100,11 @@ export function addSecret(value: string): void {
 /** Whether the name of a variable or a key says that its value is a password. */
 export function isPasswordName(name: string): boolean {
   return PASSWORD_NAME.test(name)
+}
+
+/** Whether the name of a field of some data says that its value is a secret. */
+export function isSecretField(name: string): boolean {
+  return SECRET_FIELD.test(name)
 }
 
 /** Whether a variable or a key holds a secret. A short value counts only as a password. */

@@ -3,16 +3,10 @@ import {
   addSecret,
   hideSecrets,
   isSecretEntry,
+  isSecretField,
   MIN_SECRET_LENGTH,
   REDACTED,
 } from './known-secrets.ts'
-
-/**
- * Names of fields whose values are secrets. `token` alone is not among them: Cassandra's tokens
- * are evidence.
- */
-const SECRET_FIELD =
-  /^(password|passwd|passphrase|secret|authorization|credentials?|(client-?|private-?)key(-?data)?)$|secret-?access-?key|access-?key-?id|(session|bearer|id|refresh)-?token/i
 
 /**
  * Fields that quote others even if they have only one word. Any other single word is an id, a name
@@ -89,7 +83,7 @@ function redactValue(
   secrets: readonly string[],
 ): unknown {
   if (typeof value === 'string') {
-    if (SECRET_FIELD.test(field ?? '')) return REDACTED
+    if (isSecretField(field ?? '')) return REDACTED
     return redactText(hideInField(field ?? '', value), secrets)
   }
   if (Array.isArray(value)) return value.map((item) => redactValue(item, field, secrets))

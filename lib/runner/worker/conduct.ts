@@ -153,7 +153,7 @@ async function conduct(
   const missedReceipts = await keepMissedReceipts(
     run.dir,
     info.id,
-    redactData(seen.receipts.flat()),
+    seen.receipts.flat(),
   )
   const numbers = await measureFaults(seen)
   // The heal may have failed, or a callback that the body did not await may have added evidence.

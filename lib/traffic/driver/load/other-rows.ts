@@ -2,7 +2,7 @@ import { distance } from 'fastest-levenshtein'
 import type { Receipt } from '../../../base/model/load.ts'
 import type { OtherRow } from '../../../base/model/operation.ts'
 import { mayBeStoredAs } from './altered-value.ts'
-import { fieldsOf, literalText, namesIn, valuesOf } from './receipt-fields.ts'
+import { fieldsOf, fieldText, literalText, namesIn, valuesOf } from './receipt-fields.ts'
 import { hasFields, isSameValue, textOf } from './value-text.ts'
 
 /** Each read repeats its other rows, so their texts must stay short. */
@@ -90,7 +90,7 @@ function differencesOf(receipt: unknown, answer: unknown): OtherRow['differences
   return Array.from({ length: Math.max(fields.length, stored.length) }).flatMap((_, at) => {
     const [field = columns[at] ?? `value ${at + 1}`, given] = fields[at] ?? []
     if (isSameValue(given, stored[at])) return []
-    return { field, given: short(literalText(given)), stored: short(literalText(stored[at])) }
+    return { field, given: short(fieldText(field, given)), stored: short(fieldText(field, stored[at])) }
   })
 }
 

@@ -1,3 +1,4 @@
+import { isSecretField, REDACTED } from '../../../base/std/known-secrets.ts'
 import { ColumnValue, hasFields, textOf } from './value-text.ts'
 
 export type Field = readonly [name: string, value: unknown]
@@ -35,6 +36,11 @@ export function literalText(value: unknown): string {
   if (value === undefined) return 'missing'
   if (!hasFields(value)) return textOf(value)
   if (Array.isArray(value)) return `[${value.map(literalText).join(', ')}]`
-  const entries = Object.entries(value).map(([name, one]) => `${name}: ${literalText(one)}`)
+  const entries = Object.entries(value).map(([name, one]) => `${name}: ${fieldText(name, one)}`)
   return `{ ${entries.join(', ')} }`
+}
+
+/** The same for the value of a field. One such as `password` is hidden. */
+export function fieldText(name: string, value: unknown): string {
+  return literalText(isSecretField(name) && value !== undefined ? REDACTED : value)
 }

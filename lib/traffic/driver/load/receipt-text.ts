@@ -1,5 +1,6 @@
 import { isTypedArray } from 'node:util/types'
 import type { Receipt } from '../../../base/model/load.ts'
+import { hideSecrets, isSecretField, REDACTED } from '../../../base/std/known-secrets.ts'
 import { copiedDates, parseTime } from './exact-date.ts'
 import { opaqueKindOf, textOf } from './value-text.ts'
 
@@ -42,6 +43,14 @@ function toJson(value: unknown, name: string): unknown {
   return Object.fromEntries(
     Object.entries(value).map(([key, one]) => [TAG.test(key) ? `$${key}` : key, toJson(one, key)]),
   )
+}
+
+/** The JSON of a receipt without the known secrets, and without the values of fields such as `password`. */
+export function redactReceipt(text: string): string {
+  return JSON.stringify(JSON.parse(text), (name, value: unknown) => {
+    if (isSecretField(name)) return REDACTED
+    return typeof value === 'string' && !TAG.test(name) ? hideSecrets(value) : value
+  })
 }
 
 export function parseReceipt(text: string): Receipt {
