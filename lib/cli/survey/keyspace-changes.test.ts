@@ -108,16 +108,6 @@ test.for<[string, Files, string]>([
   ['a clean-up', { '01.cql': WEAK + OTHER, '99_cleanup.cql': 'DROP KEYSPACE shop;' }, AT_RISK],
   ['a lone DROP', { '01.cql': WEAK + OTHER, '99_last.cql': 'DROP KEYSPACE shop;' }, UNREAD],
   ['a DROP in the same file', { 'a.cql': `${WEAK}${OTHER}DROP KEYSPACE shop;` }, CLEAR],
-  [
-    'appended UTF-16',
-    { 'a.cql': Buffer.concat([Buffer.from(OTHER), Buffer.from(WEAK, 'utf16le')]) },
-    AT_RISK,
-  ],
-  [
-    'appended UTF-8',
-    { 'a.cql': Buffer.concat([Buffer.from(`\u{FEFF}${OTHER}`, 'utf16le'), Buffer.from(WEAK)]) },
-    AT_RISK,
-  ],
   ['a file above the limit', { 'a.cql': OTHER + ' '.repeat(2 ** 23) + WEAK }, UNREAD],
   ['a second Job', { 'k8s/a.yaml': [creating, job('mend', send(MEND))] }, UNREAD],
   ['a Job without a shell', { 'k8s/a.yaml': direct(WEAK + MEND) }, CLEAR],

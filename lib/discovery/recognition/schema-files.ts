@@ -4,7 +4,7 @@ import { readdirSync } from 'node:fs'
 import { join, relative, resolve } from 'node:path'
 import { PreflightError } from '../../base/model/errors.ts'
 import { recordAt, textAt } from '../../base/std/fields.ts'
-import { readText } from '../../cluster/manifests/repository/read-text.ts'
+import { type FileText, readText, undecodable } from '../../cluster/manifests/repository/read-text.ts'
 import type { ManifestObject } from '../../cluster/manifests/manifest-object.ts'
 import { isManifest, loadManifests } from '../../cluster/manifests/manifests.ts'
 import { isFolder, isWithin } from '../../cluster/manifests/repository/repository.ts'
@@ -31,16 +31,12 @@ export function isSchemaFile(path: string): boolean {
   const format = formatOf(path)
   if (!format || isFolder(path)) return false
   if (format.ownFiles.test(path)) return true
-  const head = headOf(path)
-  return format.keyword.test(head) && format.statementsIn(head, path).length > 0
-}
-
-/** A dump may have gigabytes, so only its start decides whether it is a schema. Empty if it can't be read. */
-function headOf(path: string): string {
   try {
-    return readText(path).text
+    // A dump may have gigabytes, so only its start decides whether it is a schema.
+    const { text, isUndecodable } = readText(path)
+    return isUndecodable || (format.keyword.test(text) && format.statementsIn(text, path).length > 0)
   } catch {
-    return ''
+    return false
   }
 }
 
@@ -55,17 +51,18 @@ export function mayHaveSchemaJob(objects: readonly ManifestObject[]): boolean {
 /**
  * Undefined if the file says nothing about replication, or is only for development.
  *
- * @throws PreflightError if it can't be read
+ * @throws PreflightError if it can't be read or decoded
  */
 export function readSchemaFile(path: string): SchemaFile | undefined {
   if (!isSchemaFile(path)) return undefined
   const name = isWithin(resolve(path), resolve('.')) ? relative('.', path) : path
-  let read: ReturnType<typeof readText>
+  let read: FileText
   try {
     read = readText(path)
   } catch (cause) {
     throw new PreflightError(`The schema ${name} can't be read.`, { cause })
   }
+  if (read.isUndecodable) throw undecodable(name)
   const schema = schemaIn(read.text, name)
   if (!read.isCut || MARK.test(read.text)) return schema
   return { path: name, statements: schema?.statements ?? [], isCut: true }

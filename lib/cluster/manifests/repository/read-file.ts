@@ -8,7 +8,7 @@ import { parseManifests } from '../manifests.ts'
 import { isGitCrypt, isSops } from '../read/encrypted.ts'
 import { isKubernetesOwn } from '../without-nulls.ts'
 import { isRecord, textAt } from '../../../base/std/fields.ts'
-import { textOf } from './read-text.ts'
+import { textOf, undecodable } from './read-text.ts'
 import { invalid, type LeftOut } from './source.ts'
 
 export interface FileContent {
@@ -45,11 +45,13 @@ export function readManifestFile(
   try {
     const head = headOf(path)
     if (isGitCrypt(head)) return encrypted(name, 'git-crypt')
+    const { text, isUndecodable } = textOf(head)
+    if (isUndecodable) throw undecodable(name)
     if (!isManifest && TEMPLATE_FILE.test(path)) {
       const leftOut = { kind: 'external', path: name, reason: `${name} is a template.` } as const
-      return { objects: [], ...(STATEFUL.test(textOf(head)) && { leftOut }) }
+      return { objects: [], ...(STATEFUL.test(text) && { leftOut }) }
     }
-    if (!isManifest && !mayBeManifest(textOf(head))) return { objects: [] }
+    if (!isManifest && !mayBeManifest(text)) return { objects: [] }
     refuseLarge(name, statSync(path).size)
     return objectsIn(decode(readFileSync(path), name, reading.tell), name, reading, isManifest)
   } catch (cause) {
