@@ -10,10 +10,9 @@ import manifest from '../package.json' with { type: 'json' }
 const ROOT = join(import.meta.dirname, '..')
 const DIST = join(ROOT, 'dist')
 
-/** Hints of 0.2.0 named the manifests below `dist`, so users' commands may still do so. */
-const ASSETS = '{lib,lab,manifests}/**'
+const ASSETS = '{lib,lab}/**'
 const LEFT_OUT =
-  /\.[jt]s$|\/(testing|testdata|__snapshots__|node_modules)\/|_test\.go$|\/README\.md$|^manifests\/(verdicts\/|.*\.md$)/
+  /\.[jt]s$|\/(testing|testdata|__snapshots__|node_modules)\/|_test\.go$|\/README\.md$/
 
 async function build(): Promise<void> {
   rmSync(DIST, { recursive: true, force: true })

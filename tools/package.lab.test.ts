@@ -95,7 +95,6 @@ test.concurrent('the tarball passes publint and has no tests', async () => {
 
 test.concurrent('the package has the manifests of every setup, although npm packs no symbolic link', () => {
   expect(manifestsIn(installed())).toEqual(manifestsIn(INSTALL_ROOT))
-  expect(manifestsIn(join(installed(), 'dist'))).toEqual(manifestsIn(INSTALL_ROOT))
 })
 
 test.concurrent('the links of the installed manual lead somewhere', () => {
