@@ -5,7 +5,6 @@ import type { FilterFlags } from '../runner/plan/read-filters.ts'
 import { matchesOf } from '../runner/project/filters.ts'
 import { tellOnce } from '../runner/project/notices.ts'
 import { firstTurns, turnOf } from '../runner/project/zone-turns.ts'
-import { withClaim } from '../base/model/aliases.ts'
 import { type ScenarioInfo, type ScenarioNeeds } from '../base/model/scenario.ts'
 import type { TargetOptions } from '../runner/project/choose-target.ts'
 import type { Judged } from '../runner/plan/runs-where.ts'
@@ -45,7 +44,7 @@ export async function listScenarios(
     (flags.target ?? flags.context) === undefined
       ? selected
       : await (await import('../runner/plan/runs-where.ts')).judgeScenarios(selected, flags)
-  if (flags.json) return console.log(JSON.stringify(judged.map(withClaim), null, 2))
+  if (flags.json) return console.log(JSON.stringify(judged, null, 2))
   const rows = firstTurns(judged, 1).filter((info) => !lacksFlag(info, {}))
   const shown = isBare ? prefer(rows, ({ isSample }) => !isSample) : rows
   console.log(table(shown))

@@ -3,7 +3,6 @@ import { refuseAboveBudget, usd } from '../runner/plan/cost/budget.ts'
 import type { CostItem } from '../runner/plan/cost/estimate.ts'
 import { loadPrices } from '../runner/plan/cost/prices.ts'
 import { FUTURE_RUN_ID, type PlannedCall } from '../runner/plan/planned-calls.ts'
-import { withClaim } from '../base/model/aliases.ts'
 import { printAnswers } from './answer-at-once.ts'
 import { chartAdvice, type ChartFlags } from './chart-advice.ts'
 import { needsInWords } from './list.ts'
@@ -26,7 +25,7 @@ export async function showPlan(filters: string[], flags: Omit<PlanFlags, 'out'>)
   const asked = await readRequest(filters, { ...flags, out: defaultOut() })
   if ('evident' in asked) return printAnswers(asked.evident, flags)
   const plan = await describePlan(await planRun(asked.known, asked.request), prices)
-  const json = { version: 1, ...plan, scenarios: plan.scenarios.map(withClaim) }
+  const json = { version: 1, ...plan }
   console.log(flags.json ? JSON.stringify(json, null, 2) : planText(plan, flags))
   if (plan.refusals.length > 0) process.exitCode = 3
   if (flags.budgetUsd !== undefined) refuseAboveBudget(plan, flags.budgetUsd)

@@ -1,4 +1,4 @@
-import { currentId } from '../base/model/aliases.ts'
+import { currentId } from '../base/model/older-formats/scenario-ids.ts'
 import { PreflightError } from '../base/model/errors.ts'
 import type { RunSummary } from '../base/model/summary.ts'
 import { listOf } from '../base/std/list-of.ts'

@@ -1,12 +1,11 @@
-import { withClaim } from '../base/model/aliases.ts'
 import { countOutcomes, type OutcomeCounts, type RunSummary } from '../base/model/summary.ts'
 import { redactData } from '../base/std/redact.ts'
 import { safeJson } from '../base/std/text.ts'
 import { faultSummary, type FaultSummaryRow } from './fault-summary.ts'
 
 /**
- * Version of `report.json`. It rises when a field is removed or gets another meaning; new fields
- * don't change it. Readers refuse a version that they don't know.
+ * Version of `report.json`. It rises when a documented field is removed or gets another meaning; new
+ * fields don't change it. Readers refuse a version that they don't know.
  */
 export const REPORT_VERSION = 2
 
@@ -26,7 +25,6 @@ export function toReportJson(summary: RunSummary): string {
     counts: countOutcomes(summary.results),
     ...summary,
     faultSummary: faultSummary(summary.results),
-    results: summary.results.map(withClaim),
   }
   return `${safeJson(redactData(report), 2)}\n`
 }

@@ -1,6 +1,6 @@
 import { z } from 'zod'
 import { TIERS } from '../base/model/choices.ts'
-import { withTitle } from '../base/model/scenario.ts'
+import { withTitle } from '../base/model/older-formats/results.ts'
 import { stageSchema } from '../base/model/stage.ts'
 import { awsAccessSchema, targetSchema } from '../base/model/target.ts'
 import { type TimelineEvent, timelineEventSchema } from '../base/model/timeline.ts'

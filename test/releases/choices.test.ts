@@ -11,7 +11,7 @@ interface Choices {
 
 const FOLDER = join(import.meta.dirname, 'choices')
 
-test('a command chooses what it chose in each release', { timeout: 240_000 }, () => {
+test('a command chooses what it chose in the last release', { timeout: 240_000 }, () => {
   const script = join(import.meta.dirname, 'choices.ts')
   const today: Choices = JSON.parse(execFileSync(process.execPath, [script], { encoding: 'utf8' }))
   const files = readdirSync(FOLDER)

@@ -11,6 +11,7 @@ import { DOWNTIME_METHOD, scenarioResultSchema } from '../../lib/base/model/scen
 import { summarySchema } from '../../lib/base/model/summary.ts'
 import { timelineEventSchema } from '../../lib/base/model/timeline.ts'
 import { readConsent } from '../../lib/runner/preflight/consent.ts'
+import { compareRuns } from '../../lib/report/compare.ts'
 import { toHtml } from '../../lib/report/html.ts'
 import { toReportJson } from '../../lib/report/json.ts'
 import { toJunitXml } from '../../lib/report/junit.ts'
@@ -21,7 +22,7 @@ import { readNdjson } from '../../lib/base/std/ndjson.ts'
 import { historyFileOf, RELEASED } from './surface.ts'
 import { readHistory } from '../../lib/traffic/agent/remote/history-file.ts'
 import { readBasis } from '../../lib/report/history/basis.ts'
-import { idOfLabel } from '../../lib/report/history/older-labels.ts'
+import { idOfLabel } from '../../lib/base/model/older-formats/history.ts'
 import { addToHistory, entriesOf } from '../../lib/report/history/history-file.ts'
 import { trendOf } from '../../lib/report/history/trend.ts'
 import { namesIn } from '../../lib/runner/preflight/consent-lists.ts'
@@ -43,9 +44,12 @@ test.for(runsWith('report.json'))(
   'the run %s is reported with all its fields and values',
   async (run) => {
     const dir = join(unpacked.path, run)
-    const then: object = JSON.parse(await readFile(join(dir, 'report.json'), 'utf8'))
+    const then: { results: Record<string, unknown>[] } = JSON.parse(
+      await readFile(join(dir, 'report.json'), 'utf8'),
+    )
+    const results = then.results.map(({ claim, ...one }) => Object.assign({ title: claim }, one))
     const { summary } = await readRun(dir)
-    expect(JSON.parse(toReportJson(summary))).toMatchObject({ ...then, version: 2 })
+    expect(JSON.parse(toReportJson(summary))).toMatchObject({ ...then, results, version: 2 })
     const page = toHtml(summary, readTimeline(join(dir, 'timeline.ndjson')))
     for (const { id } of summary.results) {
       expect(page).toContain(id)
@@ -106,6 +110,20 @@ test('a stored trial keeps its answer, and the turns after it get a kind of skip
   expect(summary.zoneLoss).toMatchObject([{ survives: false, rows: [{ loss: { lost: 620 } }] }])
   const kinds = summary.results.map(({ skip }) => skip?.kind)
   expect(kinds).toEqual([undefined, 'earlier-failure', 'earlier-failure', 'earlier-failure'])
+})
+
+test("a sample's oldest id is compared with today's", async () => {
+  const { summary } = await readRun(join(unpacked.path, '114ed1a/finished'))
+  const runOf = (runId: string, id: string) => ({
+    ...summary,
+    runId,
+    results: [{ ...summary.results[0]!, id }],
+  })
+  const then = 'cassandra/machines/a-machine-that-is-rebooted-brings-its-node-back-with-all-rows'
+  expect(compareRuns(runOf('old', then), runOf('new', 'cassandra/machines/reboot'))).toMatchObject({
+    compared: 1,
+    notes: [],
+  })
 })
 
 test("the clients' histories are read with all their operations", async () => {

@@ -247,7 +247,7 @@ class Reference {
 
   #isHidden(symbol: TypeSymbol): boolean {
     const tags = this.#checker.getJsDocTagsOfSymbol(symbol)
-    return tags.some(({ name }) => name === 'internal' || name === 'deprecated')
+    return tags.some(({ name }) => name === 'internal')
   }
 
   /** The public members that the project itself declares. */

@@ -1,6 +1,5 @@
 import { z } from 'zod'
 import {
-  formerMsSchema,
   objectWith,
   podSchema,
   secondsSchema,
@@ -66,11 +65,7 @@ const DECLARATIONS = {
   'drain-zone': {
     method: 'drainZone',
     takes: [zone],
-    options: {
-      timeoutSeconds: secondsSchema,
-      /** @deprecated Use `timeoutSeconds`. */
-      giveUpMs: formerMsSchema,
-    },
+    options: { timeoutSeconds: secondsSchema },
     targets: TARGETS,
     breaks: 'nodes',
     sparesClients: true,

@@ -1,5 +1,4 @@
 import { z } from 'zod'
-import { PreflightError } from './errors.ts'
 
 /**
  * The schema of each argument that comes before a method's options, and the schema of each option. A
@@ -44,23 +43,10 @@ export const amountSchema = z.custom<number>(
 /** Longer than any fault should last, and within the range of Node's timers. */
 export const MAX_SECONDS = 86_400
 export const secondsSchema = z.number().positive().max(MAX_SECONDS)
-/** An option in milliseconds of earlier releases. It works, but no message suggests it. */
-export const formerMsSchema = amountSchema.meta({ deprecated: true })
 
-/**
- * A time that a scenario gives in seconds, or by the option of earlier releases.
- *
- * @throws PreflightError if it gives both
- */
-export function givenMs<Name extends string>(
-  options: Readonly<Partial<Record<NoInfer<Name>, number>>>,
-  seconds: Name,
-  formerMs: Name,
-): number | undefined {
-  const [given, former] = [options[seconds], options[formerMs]]
-  if (given === undefined) return former
-  if (former === undefined) return Math.ceil(given * 1000)
-  throw new PreflightError(`${formerMs} is the former name of ${seconds}. Give only ${seconds}.`)
+/** The milliseconds of an option in seconds, if the scenario gives it. */
+export function givenMs(seconds: number | undefined): number | undefined {
+  return seconds === undefined ? undefined : Math.ceil(seconds * 1000)
 }
 
 export const shareSchema = z.number().min(0).max(1)

@@ -4,7 +4,8 @@ import { type CustomFault, customFaultSchema } from './custom-fault.ts'
 import { faultNumbersSchema } from './fault-numbers.ts'
 import { missedReceiptsSchema } from './missed-receipts.ts'
 import { riskSchema } from './risk.ts'
-import { skipSchema, withSkipKind } from './skip.ts'
+import { withSkipKind, withTitle } from './older-formats/results.ts'
+import { skipSchema } from './skip.ts'
 import { capabilitiesSchema } from './target.ts'
 import { zoneTestSchema } from './zone-trial.ts'
 import { scenarioDetailsSchema } from './scenario-details.ts'
@@ -93,20 +94,6 @@ export interface DeclaredOptions extends Omit<
 export interface ScenarioDeclaration extends DeclaredOptions {
   /** The statement that the scenario proves, in one sentence. */
   readonly title: string
-}
-
-/**
- * Reads a scenario's record. Its title was called `claim` in `run.json` of format 1 and
- * `report.json` of version 1; such runs stay readable, and can be undone.
- */
-export function withTitle<T extends z.ZodType>(schema: T) {
-  return z.preprocess(
-    (value) =>
-      typeof value === 'object' && value !== null && 'claim' in value
-        ? { title: value.claim, ...value }
-        : value,
-    schema,
-  )
 }
 
 /** A scenario as `zonefall list` shows it. */

@@ -6,7 +6,7 @@ import type { ScenarioResult } from '../../base/model/scenario.ts'
 import { groupTrial, nightRun, type TestNight, trendsOf } from '../testing/nights.ts'
 import { basesOf, type Basis, readBasis } from './basis.ts'
 import { addToHistory, entriesOf } from './history-file.ts'
-import { basisOfText } from './older-basis.ts'
+import { basisOfText } from '../../base/model/older-formats/history.ts'
 import { trendLines } from './trend-text.ts'
 import { type Trend, trendOf } from './trend.ts'
 

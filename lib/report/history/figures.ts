@@ -1,4 +1,4 @@
-import { currentId } from '../../base/model/aliases.ts'
+import { currentId } from '../../base/model/older-formats/scenario-ids.ts'
 import type { ScenarioOutcome, ScenarioResult } from '../../base/model/scenario.ts'
 import { faultFigures, trialFigures } from './fault-figures.ts'
 import { type Figure, worstOfEach } from './figure.ts'

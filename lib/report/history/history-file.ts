@@ -2,22 +2,15 @@ import { mkdir, readFile } from 'node:fs/promises'
 import { dirname } from 'node:path'
 import { z } from 'zod'
 import { PreflightError } from '../../base/model/errors.ts'
+import { upgradeHistoryLine } from '../../base/model/older-formats/history.ts'
 import type { RunSummary } from '../../base/model/summary.ts'
 import { isErrno } from '../../base/std/errno.ts'
 import { NdjsonAppender } from '../../base/std/ndjson.ts'
 import { otherRunOf } from '../parts.ts'
 import { cutLine } from '../../base/std/text.ts'
 import { type Bases, basesOf, basisSchema } from './basis.ts'
-import { type Figure, figureSchema } from './figure.ts'
+import { figureSchema } from './figure.ts'
 import { observe } from './figures.ts'
-import { basisOfText } from './older-basis.ts'
-import { idOfLabel } from './older-labels.ts'
-
-const olderFigureSchema = figureSchema.partial({ id: true }).transform((stored): Figure => {
-  const figure = { ...stored, id: stored.id ?? idOfLabel(stored.what) }
-  // 0.8.0 took all the time until the pod was Ready for a wait, although that may be the catch-up itself.
-  return figure.id.includes('/catch-up') ? { ...figure, waitedMs: 0 } : figure
-})
 
 /** One line of a history file: one scenario in one run. */
 const entrySchema = z.object({
@@ -34,15 +27,6 @@ const entrySchema = z.object({
   leftOut: z.array(z.string()).readonly().exactOptional(),
 })
 export type HistoryEntry = z.infer<typeof entrySchema>
-
-/** A line of the releases until 0.8.0, in today's format. */
-const olderEntrySchema = entrySchema
-  .extend({ history: z.literal(1), basis: z.string(), figures: z.array(olderFigureSchema) })
-  .transform((entry): HistoryEntry => ({
-    ...entry,
-    history: 2,
-    basis: basisOfText(entry.basis, entry.id),
-  }))
 
 const LINE_START = '{"history":'
 const REASON_LIMIT = 300
@@ -108,8 +92,7 @@ async function readHistory(path: string): Promise<History> {
 
 function parseLine(line: string): HistoryEntry | undefined {
   try {
-    const stored: unknown = JSON.parse(line.trim())
-    return entrySchema.safeParse(stored).data ?? olderEntrySchema.parse(stored)
+    return entrySchema.parse(upgradeHistoryLine(JSON.parse(line.trim())))
   } catch {
     return undefined
   }

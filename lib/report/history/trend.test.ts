@@ -9,7 +9,7 @@ import { nightRun, trialResult } from '../testing/nights.ts'
 import { redResult } from '../testing/red-night.ts'
 import { samplePassed } from '../testing/sample.ts'
 import { addToHistory, entriesOf } from './history-file.ts'
-import { idOfLabel } from './older-labels.ts'
+import { idOfLabel } from '../../base/model/older-formats/history.ts'
 import { type SubjectTrend, trendOf } from './trend.ts'
 
 const ID = 'db/each-zone/outage-1'

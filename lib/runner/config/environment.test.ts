@@ -1,10 +1,9 @@
 import { expect, test } from 'vitest'
 import { ignoredVariables } from './environment.ts'
 
-test('a mistyped or retired variable is named, and those that work are not', () => {
+test('a mistyped variable is named, and those that work are not', () => {
   const names = [
     'BUDGET_US',
-    'EBS_DRIVER',
     'BUDGET_USD',
     'CONFIG',
     'LAB',
@@ -15,6 +14,5 @@ test('a mistyped or retired variable is named, and those that work are not', () 
   const env = Object.fromEntries(names.map((name) => [`ZONEFALL_${name}`, '1']))
   expect(ignoredVariables(env)).toEqual([
     'ZONEFALL_BUDGET_US has no effect. Did you mean ZONEFALL_BUDGET_USD?',
-    'ZONEFALL_EBS_DRIVER has no effect. The lab always runs the upstream EBS CSI driver.',
   ])
 })

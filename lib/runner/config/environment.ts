@@ -1,5 +1,4 @@
 import type { z } from 'zod'
-import { FORMER_VARIABLES } from '../../base/model/aliases.ts'
 import { listedWords } from '../../base/std/name-list.ts'
 import { nearest } from '../../base/std/nearest.ts'
 import type { settingsSchema } from './settings.ts'
@@ -53,8 +52,7 @@ export function ignoredVariables(env: NodeJS.ProcessEnv): string[] {
     .filter((name) => name.startsWith(PREFIX) && !(name in VARIABLES) && env[name] !== '')
     .flatMap((name) => {
       const guess = nearest(name.slice(PREFIX.length), known)
-      const advice = FORMER_VARIABLES[name] ?? (guess && `Did you mean ${PREFIX}${guess}?`)
-      return advice ? `${name} has no effect. ${advice}` : []
+      return guess ? `${name} has no effect. Did you mean ${PREFIX}${guess}?` : []
     })
 }
 

@@ -1,4 +1,3 @@
-import { formerTitlesOf } from '../../base/model/aliases.ts'
 import { PreflightError } from '../../base/model/errors.ts'
 import { EXISTING_SETUP } from '../../base/model/existing-database.ts'
 import { setupOfId } from '../../base/model/run-time.ts'
@@ -230,7 +229,7 @@ function countSamplesLeftOut(
 }
 
 function matchesTitle(pattern: RegExp, { id, title }: ScenarioInfo): boolean {
-  return [id, title, ...formerTitlesOf(title)].some((text) => pattern.test(text))
+  return pattern.test(id) || pattern.test(title)
 }
 
 function chooseWithTitle(all: readonly ScenarioInfo[], { title, ...params }: Params): Choice {

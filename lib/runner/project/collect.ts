@@ -2,7 +2,6 @@ import { existsSync, realpathSync } from 'node:fs'
 import { join, sep } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { getCallSites } from 'node:util'
-import { formerScenarioNote } from '../../base/model/aliases.ts'
 import { setupOfId } from '../../base/model/run-time.ts'
 import {
   asksAboutZoneLoss,
@@ -37,8 +36,6 @@ export function fileStem(file: string): string {
 /** A scenario that a file declares, with the code that runs it. */
 export interface DeclaredScenario {
   readonly info: ScenarioInfo
-  /** It was declared without a name, so its id is made of its title. */
-  readonly isUnnamed: boolean
   /** Sentences about fields of its declaration that have no effect. */
   readonly notes: readonly string[]
   readonly run: (info: ScenarioInfo, skip: (reason: string) => void) => Promise<void>
@@ -75,14 +72,12 @@ export function declareScenario(
 ): void {
   if (!importing) throw new Error(HOW_TO_RUN)
   const { file, url, declared } = importing
-  const { title: given, options, notes } = readDeclaration(file, name, declaration)
-  const title = given ?? name
-  const isUnnamed = given === undefined
-  const id = `${fileStem(file)}/${isUnnamed ? slug(title) : name}`
+  const { title = '', options, notes } = readDeclaration(file, name, declaration)
+  const id = `${fileStem(file)}/${name}`
   const line = getCallSites(STACK_DEPTH).find(
     ({ scriptName }) => scriptName.split('?')[0] === url,
   )?.lineNumber
-  declared({ info: { id, file, ...(line && { line }), title, options }, isUnnamed, notes, ...code })
+  declared({ info: { id, file, ...(line && { line }), title, options }, notes, ...code })
 }
 
 /** The scenario file that is being imported, if one is. */
@@ -170,8 +165,6 @@ export async function collectScenarios(
     if (file !== undefined) await importScenarios(root, file, (scenario) => declared.push(scenario))
   }
   checkNames(declared)
-  const outdated = declared.filter(({ isUnnamed }) => isUnnamed).map(({ info }) => info.file)
-  for (const file of new Set(outdated)) console.error(`note: ${formerScenarioNote(file)}`)
   for (const note of new Set(declared.flatMap(({ notes }) => notes))) console.error(`note: ${note}`)
   for (const note of unreadFiles(root)) tellOnce(note)
   const isOwn = (info: ScenarioInfo): boolean =>
@@ -197,10 +190,10 @@ const NAME = /^(?=.{1,40}$)[a-z0-9]+(-[a-z0-9]+)*$/
 
 function checkNames(scenarios: readonly DeclaredScenario[]): void {
   const byFolder = new Map<string, string>()
-  for (const { info, isUnnamed } of scenarios) {
+  for (const { info } of scenarios) {
     const { id, file, title } = info
     const name = id.slice(fileStem(file).length + 1)
-    if (!isUnnamed && !NAME.test(name)) {
+    if (!NAME.test(name)) {
       throw new PreflightError(`${file}: a scenario can't have the name "${name}".`, {
         hint: "Use lower-case words with dashes, 40 characters at most: scenario('cordon', { title: '…', … }, …).",
       })
@@ -217,7 +210,7 @@ function checkNames(scenarios: readonly DeclaredScenario[]): void {
       throw new PreflightError(
         other === id
           ? `${file}: two scenarios have the name ${name}.`
-          : `${file}: the ids ${other} and ${id} ${isUnnamed ? 'begin with the same words' : 'differ only by a slash'}.`,
+          : `${file}: the ids ${other} and ${id} differ only by a slash.`,
         { hint: 'Give one of them another name.' },
       )
     }

@@ -49,6 +49,8 @@ test('undefined fields, and fields of the author, are accepted', () => {
 test.for<[string, number, string]>([
   ["'rows', { title: 'It holds.' }, async () => {}", 0, 'cassandra/own/rows'],
   ["'rows', { title: 'It holds.', need: {} }, async () => {}", 3, 'Did you mean needs?'],
+  ["'It holds.', { tags: [] }, async () => {}", 3, "scenario('cordon', { title: '…', … }, …)"],
+  ["'rows', { tags: [] }, async () => {}", 3, 'the scenario rows has no title.'],
   ["'rows', async () => {}", 3, 'the scenario rows has no body.'],
 ])(
   'list with scenario(%s) has the exit code %i',

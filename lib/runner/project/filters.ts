@@ -1,6 +1,5 @@
 import { existsSync, realpathSync } from 'node:fs'
 import { join, relative, sep } from 'node:path'
-import { idsFormerlyWith } from '../../base/model/aliases.ts'
 import { PreflightError } from '../../base/model/errors.ts'
 import type { ScenarioInfo } from '../../base/model/scenario.ts'
 import { PACKAGE_ROOT } from '../../base/std/installation.ts'
@@ -94,14 +93,10 @@ function atPath(all: readonly ScenarioInfo[], { root, path, line }: PathFilter):
 function withText(all: readonly ScenarioInfo[], filter: string): ScenarioInfo[] {
   // `./db` must not match `standbys`.
   const text = filter.replace(/^\.\//, '/')
-  const former = idsFormerlyWith(filter)
-  const tries = [
-    // A complete id comes first, or `failover/cordon` would also select `failover/cordon-1`.
-    all.filter(({ id }) => id === filter),
-    all.filter(({ id, file }) => `/${id}`.includes(text) || `/${file}`.includes(text)),
-    all.filter(({ id }) => former.includes(id)),
-  ]
-  return tries.find((found) => found.length > 0) ?? []
+  // A complete id comes first, or `failover/cordon` would also select `failover/cordon-1`.
+  const exact = all.filter(({ id }) => id === filter)
+  if (exact.length > 0) return exact
+  return all.filter(({ id, file }) => `/${id}`.includes(text) || `/${file}`.includes(text))
 }
 
 function hintForPath({ path, line }: PathFilter): string {

@@ -22,7 +22,7 @@ export function parseOptions<Options>(
     issue.code === 'unrecognized_keys' && issue.path.length === 0 ? issue.keys : [],
   )
   if (unknown !== undefined && schema instanceof z.ZodObject) {
-    const advice = adviceOn(unknown, namesOf(schema.shape))
+    const advice = adviceOn(unknown, Object.keys(schema.shape))
     throw new PreflightError(`${call} has no option ${unknown}. ${advice}`)
   }
   const problems = issues.map(({ path, message }) => [...path, message].join(': '))
@@ -53,7 +53,7 @@ export function parseArguments(
   const isObject = typeof given === 'object' && !(given instanceof Promise)
   if (isObject) parseOptions(call, z.strictObject(shape), given)
   if (!isObject || args.slice(position + 1).some((arg) => arg !== undefined)) {
-    throw new PreflightError(`${call} got an argument that it can't use. ${listOf(namesOf(shape))}`)
+    throw new PreflightError(`${call} got an argument that it can't use. ${listOf(Object.keys(shape))}`)
   }
   const defined = Object.entries(given).filter(([, value]) => value !== undefined)
   return position < args.length ? args.with(position, Object.fromEntries(defined)) : args
@@ -66,13 +66,6 @@ function checkArgument(call: string, at: number, schema: z.core.$ZodType, given:
   const isPromised = [given].flat().some((item) => item instanceof Promise)
   const got = isPromised ? 'a promise. Is an await missing?' : `${showValues(given)}.`
   throw new PreflightError(`Argument ${at + 1} of ${call} is wrong: ${problem}. It got ${got}`)
-}
-
-function namesOf(shape: z.ZodRawShape): string[] {
-  return Object.entries(shape).flatMap(([name, schema]) => {
-    const inner = schema instanceof z.ZodOptional ? schema.unwrap() : schema
-    return z.globalRegistry.get(inner)?.deprecated ? [] : name
-  })
 }
 
 function adviceOn(typed: string, names: readonly string[]): string {

@@ -105,11 +105,10 @@ describe('the result', () => {
     expect(row.problemKinds).not.toContain('no-last-review')
   })
 
-  test('keeps the risks and conditions of the reviews', () => {
+  test('keeps the risks and conditions of the first review', () => {
     const before = { ...GOOD.before, risks: [RISK], conditions: ['Light load.'] }
-    const left = { ...RISK, id: 'left-behind' }
-    expect(evaluateTrial({ ...idle, before, after: { leftBehind: [left] } }).test).toMatchObject({
-      risks: [RISK, left],
+    expect(evaluateTrial({ ...idle, before }).test).toMatchObject({
+      risks: [RISK],
       conditions: ['Light load.'],
     })
   })

@@ -91,7 +91,6 @@ export function evaluateTrial(record: TrialRecord): TrialVerdict {
     ...unwatchedVolumes(volumes),
   ]
   const newRisks = newRisksIn(after?.risks ?? [], before)
-  const risks = [...before.risks, ...(after?.leftBehind ?? [])]
   const ofBoth = (goal: 'rtoMs' | 'p99Ms'): Checked[] => [
     ...database.limits[goal],
     ...(application?.limits[goal] ?? []).map(ofApplication),
@@ -108,7 +107,7 @@ export function evaluateTrial(record: TrialRecord): TrialVerdict {
     ],
     catchUpMs: back.found,
   }
-  const test = { ...before, trial, conditions, risks, newRisks }
+  const test = { ...before, trial, conditions, newRisks }
   return { test, database: checks, application, goals, headroom: room.found }
 }
 

@@ -43,8 +43,6 @@ export interface TrialRecord {
 export interface LastReview {
   readonly risks?: readonly Risk[]
   readonly error?: string
-  /** What the deprecated hook `risksLeftBehind` has named. These count like the risks from before. */
-  readonly leftBehind?: readonly Risk[]
 }
 
 export interface ClientsRecord {

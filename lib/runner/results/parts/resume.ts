@@ -1,5 +1,5 @@
 import { basename } from 'node:path'
-import { currentId } from '../../../base/model/aliases.ts'
+import { currentId } from '../../../base/model/older-formats/scenario-ids.ts'
 import { PreflightError } from '../../../base/model/errors.ts'
 import type { ScenarioInfo, ScenarioResult } from '../../../base/model/scenario.ts'
 import type { RunSummary } from '../../../base/model/summary.ts'

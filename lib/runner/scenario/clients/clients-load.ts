@@ -180,7 +180,7 @@ export function banksOf(name: string, params: LoadParams): string[] {
 }
 
 function durationMsOf(params: LoadParams): number {
-  return givenMs(params, 'durationSeconds', 'atMostMs') ?? DEFAULT_AT_MOST_MS
+  return givenMs(params.durationSeconds) ?? DEFAULT_AT_MOST_MS
 }
 
 /**

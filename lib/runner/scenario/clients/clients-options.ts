@@ -4,7 +4,6 @@ import { PHASE_NAMES } from '../../../verdict/checkers/phases.ts'
 import {
   amountSchema,
   type CallOptions,
-  formerMsSchema,
   namedSchema,
   type OptionsOf,
   secondsSchema,
@@ -31,8 +30,6 @@ const OF_ALL_CLIENTS = {
   ratePerSecond: z.number().positive().optional(),
   /** The clients end by themselves after this time; default 30 minutes. */
   durationSeconds: secondsSchema.optional(),
-  /** @deprecated Use `durationSeconds`. */
-  atMostMs: formerMsSchema.optional(),
   /** The zones of the clients; default: every zone. */
   zones,
 }
@@ -82,8 +79,6 @@ export type AnyLoadParams = LoadParams & { readonly isTrial?: true }
 export const TIMEOUT_OPTIONS = {
   /** How long an operation may take. Default: 5 seconds. */
   timeoutSeconds: secondsSchema.optional(),
-  /** @deprecated Use `timeoutSeconds`. */
-  deadlineMs: z.number().positive().meta({ deprecated: true }).optional(),
 }
 export type TimeoutOptions = OptionsOf<typeof TIMEOUT_OPTIONS>
 

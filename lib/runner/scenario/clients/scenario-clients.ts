@@ -32,7 +32,7 @@ export async function scenarioClients(
     load,
   }
   const { access, addresses, usage = '', ...rest } = await prepare(choices)
-  const deadlineMs = givenMs(options, 'timeoutSeconds', 'deadlineMs') ?? access.deadlineMs
+  const deadlineMs = givenMs(options.timeoutSeconds) ?? access.deadlineMs
   const own = load ? basename(load) : statements && 'your statements'
   const isService =
     access.writesTo?.startsWith(`${addresses.writes}.`) && !addresses.writes.includes('.')

@@ -79,9 +79,9 @@ async function watchReturns<Options>(
 
 /** Clients that end by themselves must not do so during the hold. */
 function withRoomFor<Options extends LoadParams>({ ms }: HoldTime, options: Options): Options {
-  const durationMs = givenMs(options, 'durationSeconds', 'atMostMs')
+  const durationMs = givenMs(options.durationSeconds)
   if (durationMs === undefined) return options
-  return { ...options, atMostMs: undefined, durationSeconds: (durationMs + ms) / 1000 }
+  return { ...options, durationSeconds: (durationMs + ms) / 1000 }
 }
 
 /** The steps of one call of `underLoad`. */

@@ -1,7 +1,6 @@
 import { z } from 'zod'
 import {
   amountSchema,
-  formerMsSchema,
   serverSchema,
   withOptions,
 } from '../../../base/model/call-options.ts'
@@ -41,7 +40,6 @@ const SURVIVE_OPTIONS = {
   towards: zoneLikeSchema.optional(),
   secondFailure: secondFailureSchema.optional(),
   withinSeconds: amountSchema.optional(),
-  limitMs: formerMsSchema.optional(),
   long: z.boolean().optional(),
 }
 

@@ -268,7 +268,7 @@ export class FaultsFixture implements Record<FaultMethod, unknown> {
    */
   async drainZone(zone: ZoneLike, options: FaultOptions<'drain-zone'> = {}) {
     const context = this.#context
-    const giveUpMs = givenMs(options, 'timeoutSeconds', 'giveUpMs')
+    const giveUpMs = givenMs(options.timeoutSeconds)
     const drain = await causeFault(
       context,
       FAULTS['drain-zone'],

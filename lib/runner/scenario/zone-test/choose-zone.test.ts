@@ -10,16 +10,15 @@ const outlook: ZoneOutlook = {
   risks: [],
 }
 
-test.each<[Partial<ZoneOutlook>, boolean, string]>([
-  [{}, false, 'cba'],
-  [{}, true, 'bac'],
-  [{ risks: [{ ...risk, effect: 'outage' }] }, false, 'acb'],
-  [{ risks: [{ ...risk, needs: { primaryIn: 'b' } }] }, false, 'bca'],
-  [{ risks: [risk] }, false, 'cba'],
+test.each<[Partial<ZoneOutlook>, string]>([
+  [{}, 'cba'],
+  [{ risks: [{ ...risk, effect: 'outage' }] }, 'acb'],
+  [{ risks: [{ ...risk, needs: { primaryIn: 'b' } }] }, 'bca'],
+  [{ risks: [risk] }, 'cba'],
 ])(
-  'with the primary in c and two pods in b, %j (failed over: %s) gives %s',
-  (more, after, order) => {
-    expect(byDanger({ ...outlook, ...more }, after).join('')).toBe(order)
+  'with the primary in c and two pods in b, %j gives %s',
+  (more, order) => {
+    expect(byDanger({ ...outlook, ...more }).join('')).toBe(order)
   },
 )
 

@@ -38,12 +38,10 @@ export interface TurnOptions {
 
 /**
  * Sorts zones, the most dangerous one first: by the risks of an outage, then the primary's, then by
- * the number of pods. After a failover the new primary's zone comes last.
+ * the number of pods.
  */
-export function byDanger(outlook: ZoneOutlook, hasFailedOver: boolean): string[] {
-  const primary = (zone: string): number =>
-    zone === outlook.primaryZone ? (hasFailedOver ? -1 : 1) : 0
-  return sortZones(outlook.zones, outlook, primary)
+export function byDanger(outlook: ZoneOutlook): string[] {
+  return sortZones(outlook.zones, outlook, (zone) => Number(zone === outlook.primaryZone))
 }
 
 /** The zone to cut off: the primary's, unless writes are at risk only in another one. */

@@ -25,9 +25,9 @@ test('a trial knows whether its zone has the primary', () => {
 
 test("the goal replaces the scenario's limit", () => {
   const runOptions = { goals: { rtoMs: 5000 } }
-  expect(planTrial('a', { limitMs: 9000 }, setting)).toMatchObject({ limitMs: 9000, others: ['b'] })
+  expect(planTrial('a', { withinSeconds: 9 }, setting)).toMatchObject({ limitMs: 9000, others: ['b'] })
   expect(planTrial('a', { withinSeconds: 9 }, setting).limitMs).toBe(9000)
-  expect(planTrial('a', { limitMs: 9000 }, { ...setting, runOptions }).limitMs).toBe(5000)
+  expect(planTrial('a', { withinSeconds: 9 }, { ...setting, runOptions }).limitMs).toBe(5000)
 })
 
 test('a trial needs clients in another zone', () => {
@@ -53,7 +53,7 @@ test('a sick zone lasts 90 s, needs no failover, and has a limit only if one is 
     hasNoLimit: true,
   })
   const others = [
-    planTrial('a', { fault, limitMs: 1 }, three),
+    planTrial('a', { fault, withinSeconds: 1 }, three),
     planTrial('a', { fault }, { ...three, runOptions: { goals: { rtoMs: 1 } } }),
     planTrial('a', {}, three),
   ]

@@ -39,8 +39,6 @@ export interface SurviveOptions {
   readonly secondFailure?: NonNullable<ZoneTrial['secondFailure']>
   /** How long reads or writes may stop; default 150 s. The goal `rto` replaces it. */
   readonly withinSeconds?: number
-  /** @deprecated Use `withinSeconds`. */
-  readonly limitMs?: number
   /** Keeps the zone dark past Kubernetes' evictions and the liveness probes, unless the run has `--quick`. */
   readonly long?: boolean
 }
@@ -79,7 +77,7 @@ export function planTrial(
   const [next] = others
   if (next === undefined) throw new UnmetNeedError('needs 2 zones with a usable node')
   const { fault = 'zone-outage' } = options
-  const limitMs = givenMs(options, 'withinSeconds', 'limitMs')
+  const limitMs = givenMs(options.withinSeconds)
   const isSick = isSickZone({ fault })
   const withPod = others.find((other) => review.members.some((one) => one.zone === other))
   const { towards = withPod ?? next } = options

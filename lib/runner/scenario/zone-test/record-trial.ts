@@ -217,23 +217,11 @@ function questionsInDark({
   }
 }
 
-async function reviewAgain(
-  { context, database, plan, review, before }: Trial,
-  site: TrialSite,
-): Promise<LastReview> {
-  // This hook may compare with what the database's last review saw, so it comes before the next one.
-  const ofHook = await lastReview(
-    site,
-    { ...before, risks: [] },
-    async () => (await database.risksLeftBehind?.(context, plan.zone)) ?? [],
-  )
-  const { risks: left } = ofHook
-  if (!left) return ofHook
-  const seen = await lastReview(site, before, async () => {
+function reviewAgain({ context, database, review, before }: Trial, site: TrialSite): Promise<LastReview> {
+  return lastReview(site, before, async () => {
     const { risks, layouts } = await lookAt(context, database)
     return risks.map((risk) =>
       withMovedPods(risk, context.run.target.zones, review.layouts.now, layouts.now),
     )
   })
-  return { ...seen, leftBehind: left }
 }

@@ -63,6 +63,4 @@ export interface TestedDatabase {
   answeringServers?(context: ScenarioContext, zone: string): Promise<readonly string[]>
   /** Before the last reads: waits until no more writes can be rolled back. Returns doubts about that. */
   settle?(context: ScenarioContext, state: EndState): Promise<readonly string[]>
-  /** @deprecated Report them in `review`, which also runs after each trial. These risks join that review. */
-  risksLeftBehind?(context: ScenarioContext, zone: string): Promise<readonly Risk[]>
 }

@@ -43,7 +43,7 @@ export class Turns {
   async partition(database: TurnDatabase, isChosen = false): Promise<void> {
     const { zone: asked, partition = isChosen } = database.context.run.options
     const before = await database.outlook()
-    const chosen = zoneToPartition(before) ?? (partition ? byDanger(before, false)[0] : undefined)
+    const chosen = zoneToPartition(before) ?? (partition ? byDanger(before)[0] : undefined)
     if (chosen === undefined)
       throw new UnmetNeedError('needs a database with one primary, or --partition')
     const wanted = asked ?? chosen
@@ -78,7 +78,7 @@ export class Turns {
     if (asked !== undefined && asked !== (await database.outlook()).primaryZone) {
       await database.movePrimaryTo([asked])
     }
-    const [zone] = byDanger({ ...(await database.outlook()), risks: [] }, false)
+    const [zone] = byDanger({ ...(await database.outlook()), risks: [] })
     if (zone === undefined) throw new UnmetNeedError('needs a zone with a usable node')
     await database.survive(asked ?? zone, { fault })
   }
@@ -96,7 +96,7 @@ export class Turns {
   /** Takes a zone away again, so that the search has an outage of its own. */
   async headroom(database: TurnDatabase & Pick<ZoneTestFixture, 'surviveAgain'>): Promise<void> {
     const { zone: asked } = database.context.run.options
-    const zones = asked === undefined ? byDanger(await database.outlook(), false) : [asked]
+    const zones = asked === undefined ? byDanger(await database.outlook()) : [asked]
     const known = zones.find((zone) => this.#survived.has(zone))
     if (known !== undefined) return database.surviveAgain(known)
     if (zones[0] === undefined) throw new UnmetNeedError('needs a zone with a usable node')

@@ -11,7 +11,7 @@ import { incompleteOldJobs } from '../deployment/old-jobs.ts'
 import { existingOf } from '../deployment/read-setup.ts'
 import { usualHoldMs } from '../faults/hold-time.ts'
 import { resolveZones, type ZoneLike, zoneNameOf } from '../zones.ts'
-import { byDanger, type ZoneOutlook, zoneToPartition } from './choose-zone.ts'
+import type { ZoneOutlook } from './choose-zone.ts'
 import { gatherOperators } from './gather-operators.ts'
 import { longOutageMs } from './long-outage.ts'
 import { candidatesOf, lookAt, type Outlook } from './outlook.ts'
@@ -41,25 +41,6 @@ export abstract class ZoneTestFixture extends ClientsFixture<DatabaseOptions> {
   /** The zone of the only pod that takes writes; undefined if several pods do. */
   async primaryZone(): Promise<string | undefined> {
     return (await this.outlook()).primaryZone
-  }
-
-  /**
-   * The zone to cut off: the primary's, or else one whose loss puts writes at risk.
-   *
-   * @internal
-   */
-  async partitionZone(): Promise<string | undefined> {
-    const outlook = await this.outlook()
-    return outlook.primaryZone ?? zoneToPartition(outlook)
-  }
-
-  /**
-   * The target's zones, the most dangerous one first.
-   *
-   * @internal
-   */
-  async zonesByDanger({ hasFailedOver = false } = {}): Promise<string[]> {
-    return byDanger(await this.outlook(), hasFailedOver)
   }
 
   /**

@@ -1,9 +1,4 @@
-/**
- * Names of earlier releases that still work. The manual doesn't mention them, and
- * test/releases/released.test.ts holds them.
- */
-
-/** Today's id of a scenario, by the id that was made of its title. */
+/** Today's id of a sample, by the id in the oldest run folders, which was made of its title. */
 const FORMER_IDS: ReadonlyMap<string, string> = new Map(
   Object.entries({
     'cassandra-migrated/adopt/a-statefulset-takes-over-the-copies-of-a-legacy-ring-s-volumes-the-same-cluster':
@@ -125,65 +120,7 @@ const FORMER_IDS: ReadonlyMap<string, string> = new Map(
   }),
 )
 
-/** Today's id for an id of any release. */
+/** Today's id for a stored one, so that runs of any release can be compared. */
 export function currentId(id: string): string {
   return FORMER_IDS.get(id) ?? id
-}
-
-/** Today's ids of the scenarios whose former id contains a text. */
-export function idsFormerlyWith(text: string): string[] {
-  return [...FORMER_IDS].filter(([former]) => former.includes(text)).map(([, id]) => id)
-}
-
-/** Pairs of a sample's title and one that it had in an earlier release with `--title`. */
-const FORMER_TITLES: readonly (readonly [today: string, former: string])[] = [
-  [
-    'every key keeps its QUORUM in an outage of a zone with two pods, and no acknowledged write is lost',
-    'an outage of a zone with two pods costs no key its QUORUM and loses no acknowledged write',
-  ],
-  [
-    'an empty node in another zone replaces a lost one, and each row has all its replicas again',
-    'an empty node in another zone replaces a lost one, and each row has all its copies again',
-  ],
-  [
-    'a primary that is cut off stops before a standby takes over, and loses the writes that no standby got',
-    'a primary that is cut off stops before a standby takes over, and loses what it took alone',
-  ],
-]
-
-/** The earlier wordings of a title. */
-export function formerTitlesOf(title: string): string[] {
-  return FORMER_TITLES.flatMap(([today, former]) => (today === title ? former : []))
-}
-
-/** Adds the former name of `title`, for programs that read our JSON. */
-export function withClaim<T extends { readonly title: string }>(
-  scenario: T,
-): T & { readonly claim: string } {
-  return { ...scenario, claim: scenario.title }
-}
-
-/** The note for a file that calls `scenario(title, options, body)`. */
-export function formerScenarioNote(file: string): string {
-  return `${file}: a scenario has no title in its options. The form scenario(title, options, body) is deprecated. Write scenario('short-name', { title, … }, body).`
-}
-
-interface Faults {
-  multiZoneOutage(zones: readonly string[]): unknown
-}
-
-export type WithFormerFaults<T extends Faults> = T & {
-  /** @deprecated Use `multiZoneOutage`. */
-  readonly outageOfSeveral: T['multiZoneOutage']
-}
-
-/** Adds the former names of its methods to the fixture `faults`. */
-export function withFormerFaults<T extends Faults>(faults: T): WithFormerFaults<T> {
-  return Object.assign(faults, { outageOfSeveral: faults.multiZoneOutage.bind(faults) })
-}
-
-/** Environment variables that have no effect anymore, and what to know instead. */
-export const FORMER_VARIABLES: Readonly<Record<string, string>> = {
-  ZONEFALL_EBS_DRIVER: 'The lab always runs the upstream EBS CSI driver.',
-  ZONEFALL_SABOTAGE_SUITE: 'Use npm run long -- sabotage.',
 }
