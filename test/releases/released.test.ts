@@ -28,7 +28,9 @@ const known = await collectScenarios()
 test('every released scenario id selects its scenario', () => {
   expect(ids.length).toBeGreaterThan(58)
   for (const id of ids) {
-    expect(selectScenarios(known, { filters: [id], tier: 'full', tags: [] })).toMatchObject([{ id }])
+    expect(selectScenarios(known, { filters: [id], tier: 'full', tags: [] })).toMatchObject([
+      { id },
+    ])
   }
 })
 

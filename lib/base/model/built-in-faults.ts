@@ -1,10 +1,5 @@
 import { z } from 'zod'
-import {
-  objectWith,
-  podSchema,
-  secondsSchema,
-  serverSchema,
-} from './call-options.ts'
+import { objectWith, podSchema, secondsSchema, serverSchema } from './call-options.ts'
 import { TARGETS } from './choices.ts'
 import { isZoneLike, zoneLikeSchema as zone, zoneListSchema, zoneNameOf } from './zone-like.ts'
 

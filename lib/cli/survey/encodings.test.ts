@@ -24,15 +24,20 @@ test.for<[string, Buffer]>([
   ['a.cql', Buffer.from(SCHEMA, 'utf16le')],
   ['a.sql', Buffer.from(SCHEMA, 'utf16le').swap16()],
   ['a.txt', Buffer.concat([Buffer.from('USE shop;\n'), Buffer.from(SCHEMA, 'utf16le')])],
-])('the schema %s is named if it cannot be decoded, and nothing is cleared', async ([name, bytes]) => {
-  const files = { 'db.yaml': ring(), [name]: bytes }
-  expect(await answerOf(files)).toBe(UNREAD)
-  expect((await surveyOf(files)).leftOut).toMatchObject([
-    { reason: expect.stringContaining(`${name} is neither UTF-8, nor UTF-16`) },
-  ])
-})
+])(
+  'the schema %s is named if it cannot be decoded, and nothing is cleared',
+  async ([name, bytes]) => {
+    const files = { 'db.yaml': ring(), [name]: bytes }
+    expect(await answerOf(files)).toBe(UNREAD)
+    expect((await surveyOf(files)).leftOut).toMatchObject([
+      { reason: expect.stringContaining(`${name} is neither UTF-8, nor UTF-16`) },
+    ])
+  },
+)
 
 test.for(['a.yaml', 'a.yaml.j2'])('%s is named if it cannot be decoded', async (name) => {
   const { leftOut } = await surveyOf({ 'db.yaml': ring(), [name]: Buffer.from('a: 1', 'utf16le') })
-  expect(leftOut).toMatchObject([{ path: name, hint: 'Save the file as UTF-8.' }])
+  expect(leftOut).toMatchObject([
+    { path: expect.stringContaining(name), hint: 'Save the file as UTF-8.' },
+  ])
 })

@@ -225,7 +225,9 @@ function noObjectError(origin: string, issues: readonly z.core.$ZodIssue[]): Pre
   if (missing.length === 0) {
     return names.includes('metadata')
       ? new PreflightError(`${origin}: metadata must be a map.`, { hint: MAP_HINT })
-      : new PreflightError(`${origin}: ${names.join(', ')} must be a string.`, { hint: QUOTES_HINT })
+      : new PreflightError(`${origin}: ${names.join(', ')} must be a string.`, {
+          hint: QUOTES_HINT,
+        })
   }
   const mayBeValues = names.includes('apiVersion') && names.includes('kind')
   const otherHint = mayBeValues ? VALUES_HINT : HELM_HINT

@@ -4,7 +4,11 @@ import { readdirSync } from 'node:fs'
 import { join, relative, resolve } from 'node:path'
 import { PreflightError } from '../../base/model/errors.ts'
 import { recordAt, textAt } from '../../base/std/fields.ts'
-import { type FileText, readText, undecodable } from '../../cluster/manifests/repository/read-text.ts'
+import {
+  type FileText,
+  readText,
+  undecodable,
+} from '../../cluster/manifests/repository/read-text.ts'
 import type { ManifestObject } from '../../cluster/manifests/manifest-object.ts'
 import { isManifest, loadManifests } from '../../cluster/manifests/manifests.ts'
 import { isFolder, isWithin } from '../../cluster/manifests/repository/repository.ts'
@@ -34,7 +38,9 @@ export function isSchemaFile(path: string): boolean {
   try {
     // A dump may have gigabytes, so only its start decides whether it is a schema.
     const { text, isUndecodable } = readText(path)
-    return isUndecodable || (format.keyword.test(text) && format.statementsIn(text, path).length > 0)
+    return (
+      isUndecodable || (format.keyword.test(text) && format.statementsIn(text, path).length > 0)
+    )
   } catch {
     return false
   }

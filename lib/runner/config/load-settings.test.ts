@@ -166,7 +166,12 @@ test.for<[string, string, NodeJS.ProcessEnv, RegExp]>([
     /faults\.0: must be a fault's name\. A custom fault belongs in the faults of its scenario\./,
   ],
   ['a misspelt fault', `export default { faults: ['powercut'] }`, {}, /faults\.0: .*"power-cut"/],
-  ['a bare number', `export default { goals: { catchUp: 300 } }`, {}, /catchUp: must be a time like/],
+  [
+    'a bare number',
+    `export default { goals: { catchUp: 300 } }`,
+    {},
+    /catchUp: must be a time like/,
+  ],
   ['a text for a list', `export default { faults: 'power-cut' }`, {}, /faults: must be a list/],
   ['a number for a text', `export default { context: 1 }`, {}, /context: must be a text in quotes/],
   ['no time', `export default { budgets: { timeLimit: '0s' } }`, {}, /budgets\.timeLimit: must be/],

@@ -139,14 +139,18 @@ test('an absolute path means the files under it, and no sample of the same folde
   expect(chosen({ filters: [join(root, 'scenarios/mysql')] })).toEqual(MYSQL)
 })
 
-test('list shows what the project has, and only counts the samples', { timeout: 120_000 }, async () => {
-  const { stdout } = await runCommand(['list'])
-  const all: { isSample?: true }[] = JSON.parse((await runCommand(['list', '--json'])).stdout)
-  expect(stdout).toContain('  mysql/one/long\n')
-  expect(stdout).not.toContain('cassandra/cordon')
-  expect(stdout).toMatch(/\n\nzonefall also has \d+ samples: npx zonefall list --samples\n$/)
-  expect(all.some(({ isSample }) => isSample)).toBe(true)
-})
+test(
+  'list shows what the project has, and only counts the samples',
+  { timeout: 120_000 },
+  async () => {
+    const { stdout } = await runCommand(['list'])
+    const all: { isSample?: true }[] = JSON.parse((await runCommand(['list', '--json'])).stdout)
+    expect(stdout).toContain('  mysql/one/long\n')
+    expect(stdout).not.toContain('cassandra/cordon')
+    expect(stdout).toMatch(/\n\nzonefall also has \d+ samples: npx zonefall list --samples\n$/)
+    expect(all.some(({ isSample }) => isSample)).toBe(true)
+  },
+)
 
 // Only Node's own loader knows the lines, and minds that the project is CommonJS.
 test(

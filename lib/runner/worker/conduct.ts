@@ -150,11 +150,7 @@ async function conduct(
     await Promise.all(seen.whenHealed.map((work) => work()))
     await hooks.afterHeal?.(control)
   })
-  const missedReceipts = await keepMissedReceipts(
-    run.dir,
-    info.id,
-    seen.receipts.flat(),
-  )
+  const missedReceipts = await keepMissedReceipts(run.dir, info.id, seen.receipts.flat())
   const numbers = await measureFaults(seen)
   // The heal may have failed, or a callback that the body did not await may have added evidence.
   if (!isRed(early.fields) && isRed(judgeScenario(seen.record, found).fields))

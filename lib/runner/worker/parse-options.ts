@@ -53,7 +53,9 @@ export function parseArguments(
   const isObject = typeof given === 'object' && !(given instanceof Promise)
   if (isObject) parseOptions(call, z.strictObject(shape), given)
   if (!isObject || args.slice(position + 1).some((arg) => arg !== undefined)) {
-    throw new PreflightError(`${call} got an argument that it can't use. ${listOf(Object.keys(shape))}`)
+    throw new PreflightError(
+      `${call} got an argument that it can't use. ${listOf(Object.keys(shape))}`,
+    )
   }
   const defined = Object.entries(given).filter(([, value]) => value !== undefined)
   return position < args.length ? args.with(position, Object.fromEntries(defined)) : args

@@ -1,9 +1,5 @@
 import { z } from 'zod'
-import {
-  amountSchema,
-  serverSchema,
-  withOptions,
-} from '../../../base/model/call-options.ts'
+import { amountSchema, serverSchema, withOptions } from '../../../base/model/call-options.ts'
 import { secondFailureSchema, zoneTrialSchema } from '../../../base/model/zone-trial.ts'
 import type { DatabaseCommand } from '../../../base/model/driver.ts'
 import { PreflightError } from '../../../base/model/errors.ts'

@@ -15,12 +15,9 @@ test.each<[Partial<ZoneOutlook>, string]>([
   [{ risks: [{ ...risk, effect: 'outage' }] }, 'acb'],
   [{ risks: [{ ...risk, needs: { primaryIn: 'b' } }] }, 'bca'],
   [{ risks: [risk] }, 'cba'],
-])(
-  'with the primary in c and two pods in b, %j gives %s',
-  (more, order) => {
-    expect(byDanger({ ...outlook, ...more }).join('')).toBe(order)
-  },
-)
+])('with the primary in c and two pods in b, %j gives %s', (more, order) => {
+  expect(byDanger({ ...outlook, ...more }).join('')).toBe(order)
+})
 
 test.each<[Partial<ZoneOutlook>, string | undefined]>([
   [{}, 'c'],

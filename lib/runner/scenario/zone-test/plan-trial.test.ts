@@ -25,7 +25,10 @@ test('a trial knows whether its zone has the primary', () => {
 
 test("the goal replaces the scenario's limit", () => {
   const runOptions = { goals: { rtoMs: 5000 } }
-  expect(planTrial('a', { withinSeconds: 9 }, setting)).toMatchObject({ limitMs: 9000, others: ['b'] })
+  expect(planTrial('a', { withinSeconds: 9 }, setting)).toMatchObject({
+    limitMs: 9000,
+    others: ['b'],
+  })
   expect(planTrial('a', { withinSeconds: 9 }, setting).limitMs).toBe(9000)
   expect(planTrial('a', { withinSeconds: 9 }, { ...setting, runOptions }).limitMs).toBe(5000)
 })
@@ -110,7 +113,12 @@ test.for<[string, number, Parameters<typeof outageFacts>[0]]>([
     { ...movable, target: { ...movable.target, hasShortTimers: true } },
   ],
 ])('a postponed eviction ends no trial early if %s', ([, limitMs, given]) => {
-  const { plan } = limitTrial(planTrial('a', { limitMs }, setting), 0, outageFacts(given), ['a1'])
+  const { plan } = limitTrial(
+    planTrial('a', { withinSeconds: limitMs / 1000 }, setting),
+    0,
+    outageFacts(given),
+    ['a1'],
+  )
   expect(plan.deadline?.ms).toBe(240_000)
 })
 

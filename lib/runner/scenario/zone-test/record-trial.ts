@@ -217,7 +217,10 @@ function questionsInDark({
   }
 }
 
-function reviewAgain({ context, database, review, before }: Trial, site: TrialSite): Promise<LastReview> {
+function reviewAgain(
+  { context, database, review, before }: Trial,
+  site: TrialSite,
+): Promise<LastReview> {
   return lastReview(site, before, async () => {
     const { risks, layouts } = await lookAt(context, database)
     return risks.map((risk) =>

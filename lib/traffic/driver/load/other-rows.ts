@@ -90,7 +90,11 @@ function differencesOf(receipt: unknown, answer: unknown): OtherRow['differences
   return Array.from({ length: Math.max(fields.length, stored.length) }).flatMap((_, at) => {
     const [field = columns[at] ?? `value ${at + 1}`, given] = fields[at] ?? []
     if (isSameValue(given, stored[at])) return []
-    return { field, given: short(fieldText(field, given)), stored: short(fieldText(field, stored[at])) }
+    return {
+      field,
+      given: short(fieldText(field, given)),
+      stored: short(fieldText(field, stored[at])),
+    }
   })
 }
 
