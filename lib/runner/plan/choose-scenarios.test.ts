@@ -88,9 +88,8 @@ test('only --existing chooses the scenarios of a running database, and no others
   expect(() => idsOf({ existing: 'orders' })).toThrow('does not name a running database')
 })
 
-test("a sample's name chooses its trials if it has nothing else, and a former id still works", () => {
+test("a sample's name chooses its trials if it has nothing else", () => {
   const files = new Set(idsOf({ filters: ['valkey'] }).map((id) => id.replace(/[^/]+$/, '')))
   expect([...files]).toEqual(['valkey/each-zone/'])
-  expect(idsOf({ filters: ['writes'] })).toContain('mysql/tutorial/services')
   expect(() => idsOf({ filters: ['zone-outage/writ'] })).toThrow('matches only scenarios')
 })

@@ -7,13 +7,12 @@ import { addSecret } from '../../../base/std/known-secrets.ts'
 import { keepMissedReceipts } from '../../../report/missed-receipts.ts'
 import { pairOtherRows } from '../../../traffic/driver/load/other-rows.ts'
 import { receiptText } from '../../../traffic/driver/load/receipt-text.ts'
-import type { MissedWrite } from '../../../verdict/checkers/missed-receipts.ts'
 import { missedReceiptOf } from './missed-receipts.ts'
 
 /** The file and the result of one lost write, in whose place `find` has returned this row. */
 async function keptOf(receipt: Receipt, row: unknown): Promise<{ csv: string; result: string }> {
   const [other] = pairOtherRows([receipt], [row], [-1])
-  const write = { receipt: receiptText(receipt), doneNs: 0, zone: 'a' } as MissedWrite['write']
+  const write = { receipt: receiptText(receipt), doneNs: 0, zone: 'a' }
   const missed = missedReceiptOf({ write, isLost: true, other: { ...other!, value: '1' } }, 0)
   await using dir = await mkdtempDisposable(join(tmpdir(), 'zonefall-receipts-'))
   const kept = await keepMissedReceipts(dir.path, 'a', [missed])

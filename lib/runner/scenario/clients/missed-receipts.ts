@@ -6,6 +6,8 @@ import { parseReceipt, redactReceipt } from '../../../traffic/driver/load/receip
 import type { MissedWrite } from '../../../verdict/checkers/missed-receipts.ts'
 import type { ScenarioContext } from '../context.ts'
 
+type Write = Pick<MissedWrite['write'], 'receipt' | 'doneNs' | 'zone' | 'reused'>
+
 /** Gives the reports these writes of a team's load. Their times count from `startedAtMs` on the run's clock. */
 export function tellMissedReceipts(
   { control, run }: ScenarioContext,
@@ -18,7 +20,7 @@ export function tellMissedReceipts(
 
 /** The fields come from the redacted receipt, so that no column shows what another one hides. */
 export function missedReceiptOf(
-  { write, isLost, other }: MissedWrite,
+  { write, isLost, other }: Omit<MissedWrite, 'write'> & { readonly write: Write },
   startedAtEpochMs: number,
 ): MissedReceipt {
   const { doneNs, zone, reused } = write
