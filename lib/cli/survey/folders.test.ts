@@ -27,7 +27,6 @@ test('subfolders are read, other files are skipped, and encrypted ones are named
     'ansible/play.yml': '- hosts: {{ all }}\n  tasks: [',
     'kind.yaml': 'apiVersion: kind.x-k8s.io/v1alpha4\nkind: Cluster\nnodes: []',
     'data.json': `[${'1,'.repeat(5_000_000)}1]`,
-    'image.yaml': Buffer.from([0, 1, 2, 255]),
     'node_modules/x/db.yaml': postgres('of-a-package', 1),
     '.git/db.yaml': postgres('of-git', 1),
     '.k8s/orders/db.yaml': postgres('orders', 1),

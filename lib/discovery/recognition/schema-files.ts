@@ -4,11 +4,7 @@ import { readdirSync } from 'node:fs'
 import { join, relative, resolve } from 'node:path'
 import { PreflightError } from '../../base/model/errors.ts'
 import { recordAt, textAt } from '../../base/std/fields.ts'
-import {
-  type FileText,
-  readText,
-  undecodable,
-} from '../../cluster/manifests/repository/read-text.ts'
+import { readText } from '../../cluster/manifests/repository/read-text.ts'
 import type { ManifestObject } from '../../cluster/manifests/manifest-object.ts'
 import { isManifest, loadManifests } from '../../cluster/manifests/manifests.ts'
 import { isFolder, isWithin } from '../../cluster/manifests/repository/repository.ts'
@@ -37,12 +33,11 @@ export function isSchemaFile(path: string): boolean {
   if (format.ownFiles.test(path)) return true
   try {
     // A dump may have gigabytes, so only its start decides whether it is a schema.
-    const { text, isUndecodable } = readText(path)
-    return (
-      isUndecodable || (format.keyword.test(text) && format.statementsIn(text, path).length > 0)
-    )
-  } catch {
-    return false
+    const { text } = readText(path)
+    return format.keyword.test(text) && format.statementsIn(text, path).length > 0
+  } catch (error) {
+    // What can't be decoded may be a schema.
+    return error instanceof PreflightError
   }
 }
 
@@ -62,13 +57,13 @@ export function mayHaveSchemaJob(objects: readonly ManifestObject[]): boolean {
 export function readSchemaFile(path: string): SchemaFile | undefined {
   if (!isSchemaFile(path)) return undefined
   const name = isWithin(resolve(path), resolve('.')) ? relative('.', path) : path
-  let read: FileText
+  let read: ReturnType<typeof readText>
   try {
-    read = readText(path)
+    read = readText(path, name)
   } catch (cause) {
+    if (cause instanceof PreflightError) throw cause
     throw new PreflightError(`The schema ${name} can't be read.`, { cause })
   }
-  if (read.isUndecodable) throw undecodable(name)
   const schema = schemaIn(read.text, name)
   if (!read.isCut || MARK.test(read.text)) return schema
   return { path: name, statements: schema?.statements ?? [], isCut: true }

@@ -8,7 +8,7 @@ import { parseManifests } from '../manifests.ts'
 import { isGitCrypt, isSops } from '../read/encrypted.ts'
 import { isKubernetesOwn } from '../without-nulls.ts'
 import { isRecord, textAt } from '../../../base/std/fields.ts'
-import { textOf, undecodable } from './read-text.ts'
+import { textOf } from './read-text.ts'
 import { invalid, type LeftOut } from './source.ts'
 
 export interface FileContent {
@@ -45,8 +45,7 @@ export function readManifestFile(
   try {
     const head = headOf(path)
     if (isGitCrypt(head)) return encrypted(name, 'git-crypt')
-    const { text, isUndecodable } = textOf(head)
-    if (isUndecodable) throw undecodable(name)
+    const text = textOf(head, name)
     if (!isManifest && TEMPLATE_FILE.test(path)) {
       const leftOut = { kind: 'external', path: name, reason: `${name} is a template.` } as const
       return { objects: [], ...(STATEFUL.test(text) && { leftOut }) }

@@ -6,40 +6,27 @@ import { isGitCrypt } from '../read/encrypted.ts'
 
 const HEAD = Buffer.allocUnsafeSlow(MAX_FILE_BYTES + 1)
 
-export interface FileText {
-  readonly text: string
-  /** Set if the text is not all that the file says: the file is too large or encrypted, or can't be decoded. */
-  readonly isCut: boolean
-  /** Set if it is neither UTF-8, nor UTF-16 with a byte order mark. */
-  readonly isUndecodable: boolean
-}
-
 /**
- * The text of a file, as far as a manifest may go.
+ * The text of a file, as far as a manifest may go. It is cut if the file is larger, or encrypted.
  *
- * @throws if it can't be read
+ * @throws if it can't be read; a PreflightError if it can't be decoded
  */
-export function readText(path: string): FileText {
+export function readText(path: string, name: string = path): { text: string; isCut: boolean } {
   const file = openSync(path, 'r')
   try {
-    return textOf(HEAD.subarray(0, readSync(file, HEAD)))
+    const bytes = HEAD.subarray(0, readSync(file, HEAD))
+    if (isGitCrypt(bytes)) return { text: '', isCut: true }
+    return { text: textOf(bytes, name), isCut: bytes.length > MAX_FILE_BYTES }
   } finally {
     closeSync(file)
   }
 }
 
-export function textOf(bytes: Buffer): FileText {
-  const text = decode(bytes, '', () => undefined)
-  const isBinary = text.includes('\0')
-  return {
-    text,
-    isCut: isBinary || bytes.length > MAX_FILE_BYTES,
-    isUndecodable: isBinary && !isGitCrypt(bytes),
-  }
-}
-
-export function undecodable(name: string): PreflightError {
-  return new PreflightError(`${name} is neither UTF-8, nor UTF-16 with a byte order mark.`, {
+/** @throws PreflightError for a zero, which no text has in its right encoding */
+export function textOf(bytes: Buffer, name: string): string {
+  const text = decode(bytes, name, () => undefined)
+  if (!text.includes('\0')) return text
+  throw new PreflightError(`${name} is neither UTF-8, nor UTF-16 with a byte order mark.`, {
     hint: 'Save the file as UTF-8.',
   })
 }
