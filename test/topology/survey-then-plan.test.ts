@@ -105,7 +105,7 @@ test('survey prints the obstacle below the command, and a doubt beside a high ri
     'alone',
     servers('cassandra:5.0', 9042, { ...SEEDS, replicas: 6 }).slice(0, 1),
   )
-  const text = surveyText(await makeSurvey({ file: [path] }))
+  const text = surveyText(await makeSurvey({ file: [path] }), { verbose: true })
   expect(text).toMatch(/run --manifests .*\n +It can't begin yet\. No Service leads to port 9042/)
-  expect(text).toMatch(/at risk: no-volume[^]*\nCan't tell\n.*Several pods share a zone/)
+  expect(text).toMatch(/at risk: no-volume[^]*\nAlso unknown\n.*Several pods share a zone/)
 })

@@ -53,6 +53,9 @@ const UNREAD_FILES: readonly Files[] = [
   { '.github/workflows/deploy.yml': 'run: helm upgrade db db --set replicas=5' },
   { 'helmfile.yaml': 'releases:\n- name: db\n  chart: ./db' },
   { 'db/values-prod.yaml': 'replicas: 5' },
+  { 'db/values-broken.yaml': 'replicas: [' },
+  { 'infra/nodes.tf': 'resource "aws_eks_node_group" "main" {}' },
+  { 'infra/nodes.yaml': named('kops.k8s.io/v1alpha2', 'InstanceGroup', { spec: {} }) },
   { 'infra/db.tf': 'resource "helm_release" "db" {\n chart = "../db" # mariadb\n}' },
   { 'scale.sh': 'kubectl scale statefulset mariadb --replicas 5' },
   { '.sourceignore': 'db.yaml' },
@@ -119,7 +122,9 @@ for (const [title, layOut] of Object.entries(LAYOUTS)) {
 }
 
 test.runIf(needsTool('helm'))('a risk fails the gate, and the unread file is named', async () => {
-  const survey = await surveyOf({ ...LAYOUTS['a chart'](UNREPLICATED), ...UNREAD_FILES[0] })
+  const survey = await surveyOf({ ...LAYOUTS['a chart'](UNREPLICATED), ...UNREAD_FILES[1] })
   expect(exitCodeOf(survey)).toBe(1)
-  expect(surveyText(survey)).toMatch(/at risk: no-replication[^]*Makefile\s+may\s+install/)
+  expect(surveyText(survey, { verbose: true })).toMatch(
+    /at risk: no-replication[^]*deploy\.yml\s+may\s+change/,
+  )
 })

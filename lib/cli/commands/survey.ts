@@ -47,13 +47,14 @@ export function surveyCommand(): Command {
     .addOption(
       new Option(
         '--fail-on <severity>',
-        'exit with 1 for a risk of this severity or a higher one, and with 3 for an unread database',
+        'exit with 1 for a risk of this severity or a higher one, and with 3 if a database is unread or none is found',
       ).choices(SEVERITIES),
     )
     .option(
       '--fail-on-unread',
       'also exit with 3 for a template, a remote part or an encrypted file',
     )
+    .option('--allow-no-database', 'let the gate pass although it has found no database')
     .option('--junit <path>', 'write JUnit XML')
     .option('--sarif <path>', 'write SARIF; with --file, it names file and line')
     .option(

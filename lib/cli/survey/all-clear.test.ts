@@ -4,7 +4,7 @@ import { ring, workload } from '../../../test/benches/team-repository.ts'
 import { needsTool } from '../../base/std/testing/needs-tool.ts'
 import { answerOf, AT_RISK, CLEAR, configMap, type Files, UNREAD } from './testing/answers.ts'
 import { surveyOf } from './testing/of-repository.ts'
-import { exitCodeOf, postgres } from './testing/results.ts'
+import { exitCodeOf, MAY_BE_EMPTY, postgres } from './testing/results.ts'
 
 vi.setConfig({ testTimeout: 120_000 })
 
@@ -81,6 +81,7 @@ const fluxChart = (count: number) => ({
     },
   ],
 })
+const ONE_AT_RISK = 'at-risk no-risk-found 1'
 const HELMFILE = { 'helmfile.yaml': 'releases:\n- name: a\n  chart: ./charts/db' }
 
 test.runIf(needsTool('helm')).for<[string, Files, string]>([
@@ -95,7 +96,7 @@ test.runIf(needsTool('helm')).for<[string, Files, string]>([
   ['Terraform', { 'a.tf': 'resource "helm_release" "a" {\n chart = "../charts/db" }' }, UNREAD],
   ['a script', { 'a.sh': 'helm upgrade a \\\n charts/db --set count=1' }, UNREAD],
   ['a kustomization', { 'kustomization.yaml': { helmCharts: [{ name: 'db' }] } }, UNREAD],
-  ['values in another folder', { 'environments/prod/db.yaml': 'count: 1' }, UNREAD],
+  ['values in another folder', { 'environments/prod/db.yaml': 'count: 1' }, ONE_AT_RISK],
   ['a Makefile', { Makefile: 'CHART = charts/db\na:\n\t$(HELM) upgrade db $(CHART)' }, UNREAD],
   [
     'Argo CD and a dry run',
@@ -106,7 +107,7 @@ test.runIf(needsTool('helm')).for<[string, Files, string]>([
   ['Argo CD and values from a file parameter', argo({ fileParameters: [{ name: 'a' }] }), UNREAD],
   ['Flux and a ConfigMap', fluxChart(3), CLEAR],
   ['Flux and a ConfigMap with one server', fluxChart(1), AT_RISK],
-  ['more values', { 'charts/db/values-prod.yaml': { count: 1 } }, UNREAD],
+  ['more values', { 'charts/db/values-prod.yaml': { count: 1 } }, ONE_AT_RISK],
 ])('a sound chart beside %s', async ([, files, answer]) => {
   expect(await answerOf({ ...CHART, ...files })).toBe(answer)
 })
@@ -234,7 +235,7 @@ test.for([
   'a StatefulSet of %s with %s and no volume gives the exit code %i',
   async ([apiVersion, image, code]) => {
     const object = { ...workload('StatefulSet', 'a', { image }), apiVersion }
-    expect(exitCodeOf(await surveyOf({ 'a.yaml': object }))).toBe(code)
+    expect(exitCodeOf(await surveyOf({ 'a.yaml': object }), MAY_BE_EMPTY)).toBe(code)
   },
 )
 

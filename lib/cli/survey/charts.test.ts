@@ -4,7 +4,7 @@ import { stringify } from 'yaml'
 import { checkGate } from './gate.ts'
 import { repositoryOf } from '../../cluster/manifests/testing/repository.ts'
 import { makeSurvey } from './survey.ts'
-import { exitCodeOf, postgres, rowsOf } from './testing/results.ts'
+import { exitCodeOf, MAY_BE_EMPTY, postgres, rowsOf } from './testing/results.ts'
 import { surveyText } from './text.ts'
 import { needsTool } from '../../base/std/testing/needs-tool.ts'
 
@@ -177,7 +177,7 @@ test.each([
 ])('the release of another chart is only named', async (release) => {
   const survey = await makeSurvey({ file: [repositoryOf({ 'a.yaml': release })] })
   expect(survey).toMatchObject({ databases: [], leftOut: [{ kind: 'release' }] })
-  expect(exitCodeOf(survey)).toBe(0)
+  expect([exitCodeOf(survey), exitCodeOf(survey, MAY_BE_EMPTY)]).toEqual([3, 0])
 })
 
 const CHART = {
@@ -194,7 +194,8 @@ test.runIf(needsTool('helm'))(
   async () => {
     const root = repositoryOf({ ...CHART, 'small.yaml': { count: 1 } })
     expect(rowsOf(await makeSurvey({ file: [root] }), root)).toEqual([
-      'default/orders cant-tell chart',
+      'default/orders at-risk small.yaml',
+      'default/orders no-risk-found chart',
     ])
     const [chart, values] = [join(root, 'chart'), join(root, 'small.yaml')]
     expect((await makeSurvey({ file: [chart], values: [values] })).databases).toMatchObject([

@@ -24,6 +24,7 @@ export interface FileFlags {
   readonly values?: readonly string[]
   readonly exclude?: readonly string[]
   readonly namespace?: string
+  readonly allowNoDatabase?: boolean
 }
 
 /**
@@ -32,12 +33,10 @@ export interface FileFlags {
  * @throws PreflightError if a path is missing or has no object: a chart that failed to render must
  *   not pass the gate
  */
-export async function readFiles({
-  file = [],
-  values,
-  exclude,
-  namespace,
-}: FileFlags): Promise<Contents> {
+export async function readFiles(
+  { file = [], values, exclude, namespace, allowNoDatabase }: FileFlags,
+  tell: (notice: string) => void,
+): Promise<Contents> {
   if (values && !file.some(isChart)) {
     throw new PreflightError('--values needs a Helm chart.', {
       hint: 'Name the folder with its Chart.yaml: -f ./chart',
@@ -58,7 +57,8 @@ export async function readFiles({
     values,
     exclude,
     namespace,
-    tell: tellOnce,
+    tell,
+    mayBeEmpty: allowNoDatabase,
     isSchema: isSchemaFile,
     mayHaveSchemaJob,
     mayBeSchema: mayBeSchemaFile,

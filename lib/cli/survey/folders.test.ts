@@ -43,7 +43,10 @@ test('subfolders are read, other files are skipped, and encrypted ones are named
     'encrypted apps/billing/secret.yaml',
     'secret apps/billing/login.sops.yaml',
   ])
-  expect(surveyText(survey)).toMatch(/secret\.yaml is encrypted with\s+git-crypt/)
+  expect(surveyText(survey)).toContain('2 parts that were left out')
+  expect(surveyText(survey, { verbose: true })).toMatch(
+    /secret\.yaml is encrypted with\s+git-crypt/,
+  )
   expect(exitCodeOf(survey)).toBe(1)
   const billing = await makeSurvey({ file: [join(root, 'apps')] })
   expect(checkGate(billing, { failOn: 'medium' })).toEqual({
@@ -184,8 +187,8 @@ test('a variable gets its default, and one without a value clears nothing', asyn
     'default/open cant-tell .',
     'default/small at-risk .',
   ])
-  expect(surveyText(survey)).toContain('${INSTANCES} is assumed to be 3')
-  expect(surveyText(survey)).toContain('${CLASS} has no value')
+  expect(surveyText(survey, { verbose: true })).toContain('${INSTANCES} is assumed to be 3')
+  expect(surveyText(survey, { verbose: true })).toContain('${CLASS} has no value')
   expect(exitCodeOf(await makeSurvey({ file: [root], exclude: ['b.yaml'] }))).toBe(3)
 })
 

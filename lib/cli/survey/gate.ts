@@ -10,6 +10,7 @@ import { isBroken, type Survey } from './survey-result.ts'
 export interface GateFlags {
   readonly failOn?: Severity
   readonly failOnUnread?: boolean
+  readonly allowNoDatabase?: boolean
 }
 
 export interface GateResult {
@@ -18,7 +19,7 @@ export interface GateResult {
   readonly lines: readonly string[]
 }
 
-const MOST_NAMES = 5
+const MOST_NAMES = 3
 
 /**
  * Decides whether a survey passes. A gate that passes names the databases that it could not check.
@@ -26,8 +27,8 @@ const MOST_NAMES = 5
  * @throws PreflightError if a named file is invalid, or if the gate can't answer for what it left out
  */
 export function checkGate(
-  { databases: all, leftOut, files }: Survey,
-  { failOn, failOnUnread }: GateFlags,
+  { databases: all, leftOut, files, mentions }: Survey,
+  { failOn, failOnUnread, allowNoDatabase }: GateFlags,
 ): GateResult {
   const databases = all.filter(({ notADatabase }) => notADatabase === undefined)
   const [named] = namedAndInvalid(leftOut, files)
@@ -54,7 +55,7 @@ export function checkGate(
   }
   if (broken.length > 0) {
     throw new PreflightError(`The gate can't pass, because it could not read ${names(broken)}.`, {
-      hint: 'Fix what is listed under "Left out", or leave it out with --exclude PATH.',
+      hint: 'Fix what --verbose lists under "Left out", or leave it out with --exclude PATH.',
     })
   }
   if (unread.length > 0) {
@@ -65,11 +66,14 @@ export function checkGate(
       },
     )
   }
-  if (hidden.length > 0 && (failOnUnread || databases.every(({ isUnread }) => isUnread))) {
-    const why = failOnUnread
-      ? 'Failed by --fail-on-unread'
-      : "The gate can't pass, because it checked no database"
-    throw new PreflightError(`${why}. It did not read ${names(hidden)}.`, {
+  // At this point, each database was either checked or accepted as unread.
+  if (databases.length === 0 && !allowNoDatabase) {
+    throw new PreflightError("The gate can't pass, because it checked no database.", {
+      hint: `${mentionsText(mentions)}If there is none, add --allow-no-database.`,
+    })
+  }
+  if (hidden.length > 0 && failOnUnread) {
+    throw new PreflightError(`Failed by --fail-on-unread. It did not read ${names(hidden)}.`, {
       hint: 'Render the manifests, and pipe them into npx zonefall survey -f -. --exclude PATH leaves a file out.',
     })
   }
@@ -81,10 +85,14 @@ export function checkGate(
       first.command === undefined ? {} : { hint: first.command },
     )
   }
-  return {
-    exitCode: 0,
-    lines: databases.length === 0 ? ['The gate found no database to check.'] : lines,
-  }
+  return { exitCode: 0, lines }
+}
+
+/** Sentences, with a space after them. Empty if no file mentions a database. */
+export function mentionsText(mentions: readonly string[]): string {
+  return mentions.length === 0
+    ? ''
+    : `These files mention a database: ${firstFew(mentions, 5)}. Render its manifests, and pipe them into npx zonefall survey -f -. `
 }
 
 export function refusalOf({ reason, hint }: LeftOut): PreflightError {

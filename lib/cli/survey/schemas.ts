@@ -14,7 +14,7 @@ import type { DiscoveredDatabase } from '../../discovery/topology/discover.ts'
 import { type SchemaFile, scriptOf } from '../../discovery/topology/schema-file.ts'
 import { assignStrayScripts, type StrayScript } from '../../discovery/topology/stray-scripts.ts'
 import type { viewOfObjects } from '../../discovery/topology/view-of-objects.ts'
-import type { KnownPool } from '../../discovery/topology/known-pools.ts'
+import type { KnownPool } from '../../discovery/topology/pool.ts'
 import { objectOf } from '../../discovery/topology/parts.ts'
 
 interface Placed {

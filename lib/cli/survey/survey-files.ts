@@ -9,6 +9,7 @@ import {
   type LeftOut,
   type Source,
   type SourceObject,
+  type Unapplied,
 } from '../../cluster/manifests/repository/source.ts'
 import { textsIn } from '../../cluster/manifests/without-nulls.ts'
 import { PreflightError } from '../../base/model/errors.ts'
@@ -23,7 +24,7 @@ import { surveyCommandWith } from '../chart-advice.ts'
 import { databaseIn, mayBeDatabase } from './known-charts.ts'
 import { proofsOf, withDriver } from './proofs.ts'
 import { evidentRisk, obstacleToRun, runOf } from './run-command.ts'
-import type { SurveyedDatabase, UnsetVariable } from './survey-result.ts'
+import { type SurveyedDatabase, type UnsetVariable, wasChecked } from './survey-result.ts'
 import { LAB_VERSIONS } from '../../base/model/kubernetes-version.ts'
 import { objectOf } from '../../discovery/topology/parts.ts'
 import {
@@ -36,19 +37,20 @@ import {
 } from './schemas.ts'
 import {
   isNarrow,
-  type KnownPool,
+  karpenterPools,
   knownPools,
-  mayBeNarrow,
+  mayLimitNodes,
 } from '../../discovery/topology/known-pools.ts'
+import type { KnownPool } from '../../discovery/topology/pool.ts'
 import {
   defaultsInSchemas,
-  isNarrowClass,
+  limitsVolumes,
   poolsAround,
   selectedPools,
-  unappliedClasses,
-  unappliedDefaultPools,
+  unappliedNodes,
   unappliedOf,
-  unappliedPool,
+  unappliedVolumes,
+  unseenObjects,
 } from './unapplied.ts'
 import { refuseMisspeltKind } from '../../cluster/manifests/read/misspelt-kind.ts'
 
@@ -58,6 +60,7 @@ export interface SurveyParts {
   readonly proofs: Readonly<Record<string, string>>
   readonly leftOut: readonly LeftOut[]
   readonly variables: readonly UnsetVariable[]
+  readonly mentions?: readonly string[]
 }
 
 type Choices = Readonly<Partial<Record<'namespace' | 'kubernetes', string | undefined>>>
@@ -67,10 +70,11 @@ const COUNT = /^spec\.(replicas|instances)$/
 
 /** Surveys each source on its own, so that databases of one name in two overlays stay apart. */
 export function surveyContents(
-  { sources, releases, leftOut, schemas, setterOf }: Contents,
+  { sources, releases, leftOut, schemas, unread: files }: Contents,
   choices: Choices = {},
 ): SurveyParts {
-  const pools = sources.flatMap(({ objects }) => knownPools(objects))
+  const objects = sources.flatMap((source) => source.objects)
+  const pools = knownPools(objects)
   const found = sources.map((source) => discoverSource(source, pools, choices))
   const placed = found.flatMap(({ source, subjects, origins }) =>
     subjects.map((database) => ({
@@ -80,11 +84,19 @@ export function surveyContents(
   )
   const assigned = assignSchemas(schemas, found, placed)
   const strays = assignStrays(found, placed)
-  const classes = sources.flatMap(({ objects }) => objects.filter(isNarrowClass))
+  const beyond = {
+    schemas: assigned.schemas,
+    strays,
+    pools,
+    files,
+    volumes: objects.filter(limitsVolumes),
+    definers: [
+      ...objects.filter(mayLimitNodes).map(({ origin }) => origin),
+      ...files.definersOfNodes(),
+    ],
+  }
   const all = [
-    ...found.map((one) =>
-      surveySource(one, { schemas: assigned.schemas, strays, classes, pools, setterOf }, choices),
-    ),
+    ...found.map((one) => surveySource(one, beyond, choices)),
     ...releases.map((release) => surveyRelease(release, choices.namespace)),
   ]
   const databases = all.flatMap((one) => one.databases ?? [])
@@ -100,6 +112,7 @@ export function surveyContents(
       ...all.flatMap((one) => one.leftOut ?? []),
     ]),
     variables: distinct(all.flatMap((one) => one.variables ?? [])),
+    mentions: databases.some(wasChecked) ? [] : files.mentioningDatabases(),
   }
 }
 
@@ -126,17 +139,20 @@ function discoverSource(
 }
 
 /** What the rest of the repository has for the databases of a source. */
-interface Beyond extends Pick<Contents, 'setterOf'> {
+interface Beyond {
   readonly schemas: SchemasByDatabase
   readonly strays: StraysByDatabase
-  /** See `isNarrowClass`. */
-  readonly classes: readonly SourceObject[]
   readonly pools: readonly KnownPool[]
+  readonly files: Contents['unread']
+  /** See `limitsVolumes`. */
+  readonly volumes: readonly SourceObject[]
+  /** See `unappliedNodes`. */
+  readonly definers: readonly string[]
 }
 
 function surveySource(
   { source, view, origins, leftOut, refused, disputed, ...found }: DiscoveredSource,
-  { schemas, strays, classes, pools, setterOf }: Beyond,
+  { schemas, strays, pools, files, volumes, definers }: Beyond,
   { namespace, kubernetes }: Choices,
 ): Partial<SurveyParts> {
   const subjects = found.subjects.map((one) => ({
@@ -162,13 +178,21 @@ function surveySource(
       view.isPlanned && !source.isGuess
         ? evidentRisk(one, () => runOf(source, one, subjects).objects.filter(wasRead))
         : undefined,
-    (one) => [
-      ...unappliedOf(source, leftOut, objectsOf(one.outlook, byName)),
-      ...selectedPools(one, disputed).filter(mayBeNarrow).map(unappliedPool),
-      ...unappliedDefaultPools(one, pools),
-      ...unappliedClasses(source, objectsOf(one.outlook, byName), classes),
-      ...defaultsInSchemas(one).flatMap((variable) => setterOf(variable) ?? []),
-    ],
+    (one) => {
+      const objects = objectsOf(one.outlook, byName)
+      const ofManifests = (): Unapplied[] => [
+        ...files.about(one, source, objects),
+        ...unseenObjects(source, one),
+        ...unappliedNodes(one, { pools, disputed }, definers),
+        ...unappliedVolumes(source, one, objects, volumes),
+      ]
+      return [
+        ...unappliedOf(source, leftOut, objects),
+        ...defaultsInSchemas(one).flatMap((variable) => files.setterOf(variable) ?? []),
+        // A snapshot of a cluster shows what came of all that.
+        ...(view.isPlanned ? ofManifests() : []),
+      ]
+    },
   )
     .filter((one) => one.namespace === (namespace ?? one.namespace))
     .map((assessed): SurveyedDatabase => {
@@ -203,7 +227,7 @@ function surveySource(
           : undefined
       const hasVariables =
         own.some(({ assumed }) => assumed !== null) && source.command === undefined
-      const deployed = new Set(knownPools(input?.objects ?? []).map(({ name }) => name))
+      const deployed = new Set(karpenterPools(input?.objects ?? []).map(({ name }) => name))
       const pool =
         subject &&
         selectedPools(subject, pools).find((one) => isNarrow(one) && !deployed.has(one.name))
@@ -211,7 +235,7 @@ function surveySource(
         source.noCommand ??
         (hasVariables ? HAS_VARIABLES : undefined) ??
         (pool &&
-          `The NodePool ${pool.name} of ${pool.origin} limits the zones. Give a run that pool too, with another -f.`)
+          `The pool ${pool.name} of ${pool.origin} limits the zones. ${pool.cluster ? 'The lab has three.' : 'Give a run that pool too, with another -f.'}`)
       const run = noCommand === undefined ? input?.command : undefined
       if (input && run !== undefined && !obstacles.has(run))
         obstacles.set(run, obstacleToRun(input.objects))

@@ -27,6 +27,10 @@ export interface Survey {
   readonly leftOut: readonly LeftOut[]
   /** The variables in databases for which the files have no value. */
   readonly variables: readonly UnsetVariable[]
+  /** If no database was checked: the files that mention one. */
+  readonly mentions: readonly string[]
+  /** Remarks on the YAML of files that are in no database's folder. */
+  readonly notices: readonly string[]
 }
 
 /** Only a survey of files has the fields after the second. */
@@ -58,6 +62,11 @@ export interface SurveyedDatabase extends Assessment {
 
 export interface UnsetVariable extends Variable {
   readonly origin: string
+}
+
+/** Whether the rules were applied to it as a database. */
+export function wasChecked({ isUnread, notADatabase }: SurveyedDatabase): boolean {
+  return !isUnread && notADatabase === undefined
 }
 
 /** Whether it was meant to be read and could not be, so that no gate passes. */

@@ -11,6 +11,7 @@ import {
   workload,
 } from '../../discovery/survey/testing/objects.ts'
 import { planRisks } from '../../runner/plan/risks.ts'
+import { checkGate } from './gate.ts'
 import { failingRisks, surveyJunit } from './reports.ts'
 import { surveySarif } from './sarif.ts'
 import { surveyText } from './text.ts'
@@ -109,9 +110,9 @@ test('SARIF names the given file for stdin, and the target of a link', { timeout
 
 test('a gate does not pass because its namespace is misspelled', async () => {
   writeFileSync(file, yamlOf(workload('db', 'postgres', 'a1'), nodes()))
-  const gate = { file: [file], namespace: 'shpo', failOn: 'high' } as const
-  await expect(makeSurvey(gate)).rejects.toThrow('Namespace shpo has no pods')
-  expect(await makeSurvey({ file: [file], namespace: 'shpo' })).toMatchObject({ databases: [] })
+  const survey = await makeSurvey({ file: [file], namespace: 'shpo' })
+  expect(() => checkGate(survey, { failOn: 'high' })).toThrow('it checked no database')
+  expect(checkGate(survey, {})).toMatchObject({ exitCode: 0 })
 })
 
 test(
@@ -155,7 +156,7 @@ test('a gate counts its severity and the higher ones, and plan has the same risk
   )
 })
 
-test('many databases fit on a screen, with the worst first and the notes last', async () => {
+test('many databases fit on a screen, with the worst first and the notes counted', async () => {
   const healthy = Array.from({ length: 20 }, (_, index) =>
     workload(`db${index}`, 'etcd', 'a1 b1 c1'),
   )
@@ -172,7 +173,7 @@ test('many databases fit on a screen, with the worst first and the notes last', 
     'shop/db0   etcd    1    1  1  no risk found',
     'shop/db1   etcd    1    1  1  no risk found',
   ])
-  expect(text).toMatch(/\nRisks\n.*\nNo risk found\n.*\nNotes\n.*\nOther workloads\n.*shop\/x/s)
+  expect(text).toMatch(/\nRisks\n.*\nNo risk found\n.*\nOther workloads\n.*shop\/x.*\d+ notes\.$/s)
   expect(text.split('\n').length).toBeLessThan(50)
   expect(surveyText(survey, { verbose: true }).match(/ {2}no risk found$/gm)).toHaveLength(20)
 })

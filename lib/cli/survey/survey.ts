@@ -1,4 +1,5 @@
 import { statSync } from 'node:fs'
+import { dirname } from 'node:path'
 import { PreflightError } from '../../base/model/errors.ts'
 import { ZONE_LABEL } from '../../cluster/kube/volume-affinity.ts'
 import type { ClusterView } from '../../discovery/topology/read-cluster.ts'
@@ -6,7 +7,7 @@ import { redactData } from '../../base/std/redact.ts'
 import { cleanLine } from '../../base/std/text.ts'
 import { tellOnce } from '../../runner/project/notices.ts'
 import { type FileFlags, namedAndInvalid, readFiles } from './files.ts'
-import { checkGate, type GateFlags, refusalOf } from './gate.ts'
+import { checkGate, type GateFlags, mentionsText, refusalOf } from './gate.ts'
 import { surveyJunit, writeReport } from './reports.ts'
 import { surveySarif } from './sarif.ts'
 import type { ClusterFlags } from './survey-cluster.ts'
@@ -51,12 +52,21 @@ export async function showSurvey(flags: SurveyFlags): Promise<void> {
  */
 export async function makeSurvey(flags: SurveyFlags): Promise<Survey> {
   const { file: files = [], context = null, namespace } = flags
-  const { views, databases, proofs, leftOut, variables } =
-    files.length > 0
-      ? await surveyFiles(flags)
-      : await (await loadClusterCode()).surveyCluster(flags)
-  if (flags.failOn && namespace !== undefined && databases.length === 0)
-    refuseEmpty(views, namespace)
+  const notices = new Set<string>()
+  const {
+    views,
+    databases,
+    proofs,
+    leftOut,
+    variables,
+    mentions = [],
+  } = files.length > 0
+    ? await surveyFiles(flags, (notice) => notices.add(notice))
+    : await (await loadClusterCode()).surveyCluster(flags)
+  const folders = new Set(databases.map(({ origin = '' }) => dirname(origin)))
+  const isWanted = (notice: string): boolean =>
+    flags.verbose === true || folders.has(dirname(notice.split(/:\d+: /)[0] ?? ''))
+  for (const notice of notices) if (isWanted(notice)) tellOnce(notice)
   return redactData({
     version: 2,
     context,
@@ -73,13 +83,21 @@ export async function makeSurvey(flags: SurveyFlags): Promise<Survey> {
     ),
     leftOut,
     variables,
+    mentions,
+    notices: [...notices].filter((notice) => !isWanted(notice)),
   })
 }
 
-async function surveyFiles(flags: SurveyFlags): Promise<SurveyParts> {
-  const survey = surveyContents(await readFiles(flags), flags)
+async function surveyFiles(
+  flags: SurveyFlags,
+  tell: (notice: string) => void,
+): Promise<SurveyParts> {
+  const survey = surveyContents(await readFiles(flags, tell), flags)
   const [invalid] = namedAndInvalid(survey.leftOut, flags.file ?? [])
-  if (invalid && survey.databases.length === 0) throw refusalOf(invalid)
+  if (invalid && survey.databases.length === 0) {
+    const hint = invalid.hint ?? mentionsText(survey.mentions ?? []).trim()
+    throw refusalOf({ ...invalid, ...(hint && { hint }) })
+  }
   const encrypted = survey.leftOut.find(({ kind }) => kind === 'encrypted')
   if (encrypted && survey.views.length + survey.databases.length === 0) throw refusalOf(encrypted)
   return survey
@@ -102,16 +120,4 @@ function checkSarifLocation(location: string, sarif: string | undefined): void {
   throw new PreflightError(`--sarif-location: ${location} is not a file.`, {
     hint: "Name a file of your repository, such as the chart's values or the workflow.",
   })
-}
-
-/** A misspelled namespace must not pass the gate. */
-function refuseEmpty(views: readonly ClusterView[], namespace: string): void {
-  const objects = views.flatMap(({ pods, sets, opaque = [] }) => [...pods, ...sets, ...opaque])
-  if (objects.some(({ metadata }) => metadata?.namespace === namespace)) return
-  throw new PreflightError(
-    `Namespace ${namespace} has no pods, so --fail-on would check nothing.`,
-    {
-      hint: 'Check the spelling of --namespace, or omit it.',
-    },
-  )
 }

@@ -13,7 +13,7 @@ import {
 import { INSTALL_ROOT } from '../../base/std/installation.ts'
 import type { Survey } from './survey-result.ts'
 import { resultsOf, surveyOf } from './testing/of-repository.ts'
-import { exitCodeOf } from './testing/results.ts'
+import { exitCodeOf, MAY_BE_EMPTY } from './testing/results.ts'
 import { surveyText } from './text.ts'
 
 const risksOf = ({ databases }: Survey): string[] =>
@@ -87,10 +87,10 @@ test.for([
   ['grafana/grafana:11.0.0', '', 0, /Not databases: default\/other\./],
   ['example.com/crawler', 'Only downloads.', 0, /Not databases: default\/other\./],
   ['example.com/ledger', 'False', 1, /These may be databases/],
-  ['neo4j:5', '', 1, /default\/other\s+\(single-pod\)[^]*not-a-database: REASON/],
+  ['neo4j:5', '', 1, /default\/other\s+\(single-pod\)[^]*not-a-database:\s+REASON/],
 ] as const)('%s with a claim is named after the databases', async ([image, reason, code, line]) => {
   const survey = await surveyOf({ 'db.yaml': [...ring(), withClaim(image, reason)] })
-  const [databases, others] = surveyText(survey).split('Other workloads')
+  const [databases, others] = surveyText(survey, { verbose: code === 0 }).split('Other workloads')
   expect(databases).not.toContain('default/other')
   expect(others).toMatch(line)
   expect(exitCodeOf(survey)).toBe(code)
@@ -242,9 +242,9 @@ test.for([
   ['Deployment', 'example.com/server bitnami/postgres-exporter', 0],
 ] as const)('a %s with %s and no claim exits with %i', async ([kind, images, code]) => {
   const containers = images.split(' ').map((image, at) => ({ name: `c${at}`, image }))
-  expect(exitCodeOf(await surveyOf({ 'a.yaml': workload(kind, 'a', {}, { containers }) }))).toBe(
-    code,
-  )
+  expect(
+    exitCodeOf(await surveyOf({ 'a.yaml': workload(kind, 'a', {}, { containers }) }), MAY_BE_EMPTY),
+  ).toBe(code)
 })
 
 test.for([
@@ -257,7 +257,7 @@ test.for([
   'an own image %s with port %i and no claim exits with %i',
   async ([image, port, code]) => {
     const own = workload('Deployment', 'a', { image, ports: [{ containerPort: port }] })
-    expect(exitCodeOf(await surveyOf({ 'a.yaml': own }))).toBe(code)
+    expect(exitCodeOf(await surveyOf({ 'a.yaml': own }), MAY_BE_EMPTY)).toBe(code)
   },
 )
 

@@ -10,42 +10,31 @@ import { ownFile } from '../../base/std/installation.ts'
 import { firstFew } from '../../base/std/list-of.ts'
 import { chartAdvice } from '../chart-advice.ts'
 import { paragraph, riskText } from '../risk-text.ts'
-import { item, leftOutText, more, variablesText } from './left-out-text.ts'
+import { mentionsText } from './gate.ts'
+import {
+  isOtherWorkload,
+  item,
+  leftOutText,
+  more,
+  otherWorkloadsText,
+  restText,
+  unseenText,
+  variablesText,
+} from './rest-text.ts'
 import { hasSeveralSources, isBroken, type Survey, type SurveyedDatabase } from './survey-result.ts'
-import { allSystems } from '../../discovery/topology/catalog.ts'
-import { isOtherWorkload, otherWorkloadsText } from './other-workloads-text.ts'
 
-/** What fits on a screen. `--verbose` prints all. */
-const MOST = { rows: 12, risks: 4, fixes: 1, reasons: 3, charts: 5, names: 3 }
-type Limits = typeof MOST
-const ALL: Limits = {
-  rows: Infinity,
-  risks: Infinity,
-  fixes: Infinity,
-  reasons: Infinity,
-  charts: Infinity,
-  names: Infinity,
-}
+/** How much is printed. Notes are the low risks, the variables, and the doubts beside a risk. */
+const FULL = { rows: 12, risks: 4, fixes: 1, reasons: 3, names: 3, hasNotes: true, hasAdvice: true }
+type Detail = typeof FULL
+const BRIEF = { ...FULL, risks: 2, reasons: 2, hasNotes: false, hasAdvice: false }
+/** Without `--verbose`, the first of these that fits is printed. */
+const DETAILS = [FULL, { ...FULL, hasNotes: false }, BRIEF, { ...BRIEF, fixes: 0 }]
+const ALL = { ...FULL, rows: 1e9, risks: 1e9, fixes: 1e9, reasons: 1e9, names: 1e9 }
 
 const IN_WORDS: Readonly<Record<Result, string>> = {
   'at-risk': 'at risk',
   'cant-tell': "can't tell",
   'no-risk-found': 'no risk found',
-}
-
-/** What is unknown without an optional right. */
-const UNSEEN: Readonly<Record<string, string>> = {
-  services: 'addresses that lead to one pod',
-  configmaps: 'replication settings',
-  'deployments.apps': 'accepted risks',
-  'pods of other namespaces': 'operators and DNS',
-}
-
-function unseenWithout(right: string): string | undefined {
-  const modes = allSystems().flatMap((system) => system.modes ?? [])
-  return (
-    UNSEEN[right] ?? modes.find(({ resource }) => resource?.rbacName === right)?.resource?.shows
-  )
 }
 
 /** Notes that most healthy databases get. They come last. */
@@ -56,7 +45,19 @@ export function surveyText(
   survey: Survey,
   { verbose = false, failOn }: { readonly verbose?: boolean; readonly failOn?: Severity } = {},
 ): string {
-  const most = verbose ? ALL : MOST
+  // Two databases get 30 lines, of which a gate needs two.
+  const count = survey.databases.filter((one) => !isOtherWorkload(one)).length
+  const room = Math.min(48, 20 + 4 * Math.max(2, count))
+  let lines: string[] = []
+  for (const detail of verbose ? [ALL] : DETAILS) {
+    lines = linesOf(survey, detail, failOn)
+    if (lines.length <= room) break
+  }
+  return lines.join('\n')
+}
+
+function linesOf(survey: Survey, most: Detail, failOn: Severity | undefined): string[] {
+  const verbose = most === ALL
   const worstOf = (one: Assessment): Pick<SurveyedRisk, 'severity'> =>
     openRisks(one)[0] ?? { severity: 'low' }
   const all = survey.databases.toSorted(
@@ -72,50 +73,34 @@ export function surveyText(
   const found = explained.flatMap((database) => database.risks.map((risk) => ({ database, risk })))
   const isNote = ({ risk }: Found): boolean =>
     risk.severity === 'low' && failOn !== 'low' && !verbose
-  return [
-    [
-      ...headline({ ...survey, databases }, others),
-      ...remarksText(databases, 'unseenSchema', most),
-    ],
-    table(databases, survey, most),
-    remarksText(databases, 'slowReturn', most),
-    section(
-      'Risks',
-      risksText(
-        found.filter((one) => !isNote(one)),
-        survey,
-        most,
-      ),
-    ),
-    section(
-      "Can't tell",
-      reasonsText(
-        explained.filter((one) => !one.render && one.doubt !== null),
-        most,
-      ).concat(unrenderedText(databases, most)),
-    ),
-    section(
-      'No risk found',
-      reasonsText(
-        databases.filter(({ result }) => result === 'no-risk-found'),
-        most,
-      ),
-    ),
-    section('Notes', notesText(found.filter(isNote))),
-    section('Other workloads', otherWorkloadsText(others, verbose)),
-    section('Variables', variablesText(survey, verbose)),
-    section('Left out', leftOutText(survey, verbose)),
-    [
-      ...unseenText(survey),
-      ...(verbose || all.every(({ risks }) => risks.length === 0)
-        ? []
-        : ['--verbose prints every risk with its fix.']),
-      ...proofText(databases, survey, most),
-    ],
+  const [notes, risks] = [found.filter(isNote), found.filter((one) => !isNote(one))]
+  const reasonsFor = (result: Result): string[] => {
+    const some = explained.filter(
+      (one) => one.result === result && (result !== 'at-risk' || one.doubt),
+    )
+    return reasonsText(some, survey, most)
+  }
+  const optional = [
+    section('Also unknown', reasonsFor('at-risk')),
+    section('Notes', [...remarksText(databases, 'slowReturn', most, '  '), ...notesText(notes)]),
+    section('Variables', variablesText(survey, most.names)),
   ]
-    .filter((lines) => lines.length > 0)
-    .map((lines) => lines.join('\n'))
-    .join('\n\n')
+  const noted = most.hasNotes ? databases : databases.filter(({ result }) => result !== 'at-risk')
+  const rest = verbose ? [] : restText(survey, most.hasNotes ? 0 : notes.length)
+  const sections = [
+    [...headline({ ...survey, databases }, others), ...remarksText(noted, 'unseenSchema', most)],
+    table(databases, survey, most),
+    section('Risks', risksText(risks, survey, most)),
+    section("Can't tell", reasonsFor('cant-tell')),
+    section('No risk found', reasonsFor('no-risk-found')),
+    ...(most.hasNotes ? optional : []),
+    section('Other workloads', otherWorkloadsText(others, verbose)),
+    section('Left out', leftOutText(survey, verbose)),
+    [...unseenText(survey), ...proofText(databases, survey, most), ...rest],
+  ]
+  return sections
+    .filter(({ length }) => length > 0)
+    .flatMap((lines, at) => (at === 0 ? lines : ['', ...lines]))
 }
 
 interface Found {
@@ -130,10 +115,9 @@ function openRisks({ risks }: Assessment): SurveyedRisk[] {
 const WHAT_COUNTS =
   'Known servers and the objects of common operators count as databases. A cache needs a volume to count.'
 
-function headline(
-  { context, files, namespace, nodesByZone, notListed, isPlanned, databases, leftOut }: Survey,
-  others: readonly Assessment[],
-): string[] {
+function headline(survey: Survey, others: readonly Assessment[]): string[] {
+  const { context, files, namespace, nodesByZone, notListed, isPlanned, databases, leftOut } =
+    survey
   const counts = RESULTS.flatMap((result) => {
     const some = databases.filter((one) => one.result === result)
     const accepted = some.filter((one) => result === 'at-risk' && openRisks(one).length === 0)
@@ -162,21 +146,24 @@ function headline(
     cleanLine(
       `${source}${namespace === null ? '' : `, namespace ${namespace}`}: ${counts.join(', ') || 'no databases'}${within}.${unread}${nodes}`,
     ),
-    ...(isPlanned && counts.length === 0 ? [WHAT_COUNTS] : []),
+    ...(isPlanned && counts.length === 0
+      ? [WHAT_COUNTS, ...paragraph(mentionsText(survey.mentions), '').filter(Boolean)]
+      : []),
   ]
 }
 
 function remarksText(
   databases: readonly Assessment[],
   field: 'unseenSchema' | 'slowReturn',
-  most: Limits,
+  most: Detail,
+  indent = '',
 ): string[] {
   return [...Map.groupBy(databases, (one) => one[field])].flatMap(([text, those]) =>
-    text === undefined ? [] : paragraph(`${listOf(those, most)}: ${text}`, ''),
+    text === undefined ? [] : paragraph(`${listOf(those, most)}: ${text}`, indent),
   )
 }
 
-function table(databases: readonly SurveyedDatabase[], survey: Survey, most: Limits): string[] {
+function table(databases: readonly SurveyedDatabase[], survey: Survey, most: Detail): string[] {
   if (databases.length === 0) return []
   const { nodesByZone, isPlanned } = survey
   const isShared = hasSeveralSources(survey)
@@ -231,28 +218,25 @@ function table(databases: readonly SurveyedDatabase[], survey: Survey, most: Lim
 }
 
 /** A risk that several databases share, such as that of DNS, is told once. */
-function risksText(found: readonly Found[], survey: Survey, most: Limits): string[] {
-  const isShared = hasSeveralSources(survey)
+function risksText(found: readonly Found[], survey: Survey, most: Detail): string[] {
   const isAccepted = ({ risk }: Found): number => Number(risk.accepted !== undefined)
+  // The worst risk of each database comes before the second of any.
+  const isLater = ({ database, risk }: Found): number =>
+    Number(most !== ALL && risk !== openRisks(database)[0])
   const sorted = found.toSorted(
-    (a, b) => isAccepted(a) - isAccepted(b) || bySeverity(a.risk, b.risk),
+    (a, b) =>
+      isAccepted(a) - isAccepted(b) || isLater(a) - isLater(b) || bySeverity(a.risk, b.risk),
   )
   const groups = [...Map.groupBy(sorted, ({ risk }) => JSON.stringify(risk)).values()]
   const lines = groups.slice(0, most.risks).flatMap((group, index) =>
     group.slice(0, 1).flatMap(({ database, risk }) => {
       const origin = database.origins?.[risk.object]
-      const sources = [...new Set(group.flatMap((one) => one.database.source ?? []))]
-      const within = isShared ? ` in ${firstFew(sources, most === ALL ? Infinity : 1)}` : ''
-      return riskText(
-        risk,
-        listOf(
-          group.map(({ database }) => database),
-          most,
-        ) +
-          within +
-          (origin ? ` (${origin})` : ''),
-        index < most.fixes,
+      const names = placed(
+        group.map((one) => one.database),
+        survey,
+        most,
       )
+      return riskText(risk, names + (origin ? ` (${origin})` : ''), index < most.fixes)
     }),
   )
   const fixed = groups
@@ -263,39 +247,30 @@ function risksText(found: readonly Found[], survey: Survey, most: Limits): strin
   return [
     ...lines,
     ...more(groups.length - most.risks, '  '),
-    ...chartAdvice([...rechecks].slice(0, most.charts)).map((line) => `  ${line}`),
-  ]
-}
-
-function reasonsText(databases: readonly Assessment[], most: Limits): string[] {
-  const groups = [...Map.groupBy(databases, ({ doubt, reason }) => doubt ?? reason)]
-  return [
-    ...groups.slice(0, most.reasons).flatMap(([reason, those]) => {
-      const command = those[0]?.unapplied?.find((one) => one.reason === reason)?.command
-      return item(`${listOf(those, most)}: ${reason}`).concat(
-        command ? `      ${cleanLine(command)}` : [],
-      )
-    }),
-    ...more(groups.slice(most.reasons).flatMap(([, those]) => those).length, '  '),
+    ...chartAdvice(most.hasAdvice ? [...rechecks].slice(0, most.names) : []).map(
+      (line) => `  ${line}`,
+    ),
   ]
 }
 
 /** The commands are not wrapped, so that they can be pasted. */
-function unrenderedText(databases: readonly SurveyedDatabase[], most: Limits): string[] {
+function reasonsText(
+  databases: readonly SurveyedDatabase[],
+  survey: Survey,
+  most: Detail,
+): string[] {
   const groups = [
-    ...Map.groupBy(
-      databases.filter(({ render }) => render),
-      ({ render }) => render,
-    ),
+    ...Map.groupBy(databases, (one) => one.render ?? one.doubt ?? one.reason).values(),
   ]
   return [
-    ...groups
-      .slice(0, most.charts)
-      .flatMap(([render = '', those]) => [
-        ...item(`${listOf(those, most)} (${those[0]?.origin}): ${those[0]?.reason}`),
-        `      ${cleanLine(render)}`,
-      ]),
-    ...more(groups.length - most.charts, '  '),
+    ...groups.slice(0, most.reasons).flatMap((those) =>
+      those.slice(0, 1).flatMap(({ doubt, reason, render, origin, unapplied }) => {
+        const command = render ?? unapplied?.find((one) => one.reason === doubt)?.command
+        const text = `${placed(those, survey, most)}${render ? ` (${origin})` : ''}: ${doubt ?? reason}`
+        return item(text).concat(command ? `      ${cleanLine(command)}` : [])
+      }),
+    ),
+    ...more(groups.slice(most.reasons).flat().length, '  '),
   ]
 }
 
@@ -308,37 +283,18 @@ function notesText(found: readonly Found[]): string[] {
     .toSorted(([a], [b]) => Number(COMMON.has(a)) - Number(COMMON.has(b)))
     .flatMap(([id, those]) => {
       const [reason, ...others] = new Set(those.map(({ risk }) => risk.reason))
-      return item(
-        `${id}: ${
-          others.length === 0
-            ? reason
-            : listOf(
-                those.map(({ database }) => database),
-                MOST,
-              )
-        }`,
-      )
+      const databases = those.map(({ database }) => database)
+      return item(`${id}: ${others.length === 0 ? reason : listOf(databases, FULL)}`)
     })
-}
-
-function unseenText({ notRead }: Survey): string[] {
-  if (notRead.length === 0) return []
-  return paragraph(
-    `Not seen, for lack of permissions: ${notRead.map((kind) => `${kind} (${unseenWithout(kind)})`).join(', ')}.`,
-    '',
-  )
 }
 
 function proofText(
   databases: readonly SurveyedDatabase[],
   { isPlanned, proofs }: Survey,
-  most: Limits,
+  most: Detail,
 ): string[] {
   if (databases.length === 0) return []
-  // A run tells most where the objects show nothing, and these come last in the table.
-  const commands = [
-    ...new Set(databases.toReversed().flatMap((one) => one.run ?? proofs[nameOf(one)] ?? [])),
-  ]
+  const commands = [...new Set(databases.flatMap((one) => one.run ?? proofs[nameOf(one)] ?? []))]
   const lacking = databases.filter(({ hasDriver }) => hasDriver === false)
   const driver = `A run of ${listOf(lacking, most)} needs a driver of your own: ${ownFile('docs/guides/add-a-database.md')}`
   const needs = lacking.length > 0 ? [driver] : []
@@ -348,7 +304,10 @@ function proofText(
   )
   if (without)
     needs.push(
-      cleanLine(`No command tests what was judged of ${listOf(without[1], most)}. ${without[0]}`),
+      ...paragraph(
+        `No command tests what was judged of ${listOf(without[1], most)}. ${without[0]}`,
+        '',
+      ),
     )
   const copy = databases.findLast((one) => one.copy)?.copy
   if (copy !== undefined)
@@ -363,13 +322,13 @@ function proofText(
       const label =
         those.length > 0 && databases.length > 1 ? [`  ${cleanLine(listOf(those, most))}:`] : []
       const indent = label.length > 0 ? '    ' : '  '
-      const obstacle = those[0]?.obstacle
-      const refusal = obstacle
-        ? `It can't begin yet. ${obstacle}`
-            .split('\n')
-            .flatMap((line) => paragraph(line, `${indent}  `))
-        : []
-      return [...label, indent + cleanLine(command), ...refusal]
+      const why = those[0]?.obstacle && (most.hasAdvice ? those[0].obstacle : '--verbose says why.')
+      const refusal = why ? `It can't begin yet. ${why}`.split('\n') : []
+      return [
+        ...label,
+        indent + cleanLine(command),
+        ...refusal.flatMap((line) => paragraph(line, `${indent}  `)),
+      ]
     }),
     ...more(commands.length - shown, '  '),
     ...needs,
@@ -380,7 +339,14 @@ function section(title: string, lines: readonly string[]): string[] {
   return lines.length === 0 ? [] : [title, ...lines]
 }
 
-function listOf(databases: readonly Assessment[], { names }: Limits): string {
+/** Their names, and their sources if those tell the databases apart. */
+function placed(databases: readonly SurveyedDatabase[], survey: Survey, most: Detail): string {
+  const sources = [...new Set(databases.flatMap(({ source }) => source ?? []))]
+  const within = ` in ${firstFew(sources, most === ALL ? Infinity : 1)}`
+  return listOf(databases, most) + (hasSeveralSources(survey) ? within : '')
+}
+
+function listOf(databases: readonly Assessment[], { names }: Detail): string {
   return firstFew([...new Set(databases.map(nameOf))], names)
 }
 

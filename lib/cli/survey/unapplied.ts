@@ -1,5 +1,5 @@
 /** Collects what the readers have assumed or left out for one database. `assessSubjects` decides what follows. */
-import { listAt, textsAt } from '../../base/std/fields.ts'
+import { listAt, recordAt, textAt, textsAt, valueAt } from '../../base/std/fields.ts'
 import { isSops } from '../../cluster/manifests/read/encrypted.ts'
 import {
   fileOf,
@@ -9,13 +9,18 @@ import {
   type Unapplied,
   type Variable,
 } from '../../cluster/manifests/repository/source.ts'
+import { textsIn } from '../../cluster/manifests/without-nulls.ts'
+import { isDatabaseKind } from '../../discovery/topology/catalog.ts'
 import type { DiscoveredDatabase } from '../../discovery/topology/discover.ts'
 import {
-  type KnownPool,
   knownPools,
-  narrowDefaultsOf,
+  mayBeNarrow,
+  narrowPoolsOf,
   poolsOf,
+  selectsNodes,
+  zonesOfPool,
 } from '../../discovery/topology/known-pools.ts'
+import type { KnownPool } from '../../discovery/topology/pool.ts'
 
 /** No rule reads these. */
 const WITHOUT_EFFECT = /^metadata\.name(space)?$|\.resources\./
@@ -60,7 +65,7 @@ export function unappliedOf(
 }
 
 /**
- * The NodePools that other sources define. If those of one name differ in their zones, they are for different
+ * The pools that other sources define. If those of one name differ in their zones, they are for different
  * clusters, and it is unknown which one holds.
  */
 export function poolsAround(
@@ -90,27 +95,44 @@ export function selectedPools(
   return [...new Set(members.flatMap(({ template }) => poolsOf(template, pools).flat()))]
 }
 
-export function unappliedPool({ name, origin }: KnownPool): Unapplied {
-  return {
-    path: fileOf(origin),
-    reason: `${origin} limits the zones of the NodePool ${name}, but the repository has another pool of that name. Name the right one and the database, each with -f.`,
-  }
-}
-
-/** The cluster may have no other nodes than those of the repository's pools. */
-export function unappliedDefaultPools(
-  { members }: DiscoveredDatabase,
-  pools: readonly KnownPool[],
+/** @param definers the files and objects that define nodes, and that were not read as pools */
+export function unappliedNodes(
+  database: DiscoveredDatabase,
+  { pools, disputed }: Readonly<Record<'pools' | 'disputed', readonly KnownPool[]>>,
+  definers: readonly string[],
 ): Unapplied[] {
-  const narrow = new Set(members.flatMap(({ template }) => narrowDefaultsOf(template, pools)))
-  return [...narrow].map(({ name, origin }) => ({
-    path: fileOf(origin),
-    reason: `Its pods select no nodes, and the NodePool ${name} of ${origin} has fewer than three zones. Select the nodes that they run on.`,
-  }))
+  const templates = [...new Set(database.members.map(({ template }) => template))]
+  const [rival] = selectedPools(database, disputed).filter(mayBeNarrow)
+  const [narrow] = templates.flatMap((one) => narrowPoolsOf(one, pools))
+  const chosen = templates.map((one) => poolsOf(one, pools).flat())
+  const isUnmatched = templates.some((one, at) => selectsNodes(one) && chosen[at]?.length === 0)
+  const hasZones = chosen.every((some) => some.length > 0 && some.every(zonesOfPool))
+  const doubts: [origin: string | false | undefined, text: string][] = [
+    [
+      rival?.origin,
+      `limits the zones of the pool ${rival?.name}, but the repository has another pool of that name. Name the right one and the database, each with -f`,
+    ],
+    [
+      narrow?.origin,
+      `defines the pool ${narrow?.name}, and the nodes that its pods may get are in fewer than three zones. Select nodes in three zones`,
+    ],
+    [
+      isUnmatched && pools[0]?.origin,
+      'defines nodes, but not those that its pods select. Survey the cluster where it runs',
+    ],
+    [
+      !hasZones && definers[0],
+      'defines nodes, and their zones were not read. Survey the cluster, or vouch for three zones in the annotation zonefall.io/accept-unread',
+    ],
+  ]
+  return doubts.flatMap(([origin, text]) =>
+    origin ? { path: fileOf(origin), reason: `${origin} ${text}.` } : [],
+  )
 }
 
-/** A class whose volumes may be in fewer than three zones. */
-export function isNarrowClass({ object }: SourceObject): boolean {
+/** A volume that is tied to some nodes, or a class whose volumes may be in fewer than three zones. */
+export function limitsVolumes({ object }: SourceObject): boolean {
+  if (object.kind === 'PersistentVolume') return valueAt(object, 'spec.nodeAffinity') !== undefined
   if (object.kind !== 'StorageClass') return false
   const zones = listAt(object, 'allowedTopologies')
     .flatMap((term) => listAt(term, 'matchLabelExpressions'))
@@ -118,27 +140,81 @@ export function isNarrowClass({ object }: SourceObject): boolean {
   return zones.length > 0 && new Set(zones).size < 3
 }
 
-/** Those of the narrow classes of other sources that the objects of a database may use. */
-export function unappliedClasses(
+/** The first of such volumes and classes in other sources that a database may use. */
+export function unappliedVolumes(
   { objects: own }: Source,
+  { members }: DiscoveredDatabase,
   objects: readonly SourceObject[],
-  narrow: readonly SourceObject[],
+  limiting: readonly SourceObject[],
 ): Unapplied[] {
-  if (narrow.length === 0) return []
-  const isOwn = (name: string): boolean =>
-    own.some(({ object }) => object.kind === 'StorageClass' && object.metadata.name === name)
+  if (limiting.length === 0) return []
+  const ids = new Set(own.map(({ object }) => `${object.kind} ${object.metadata.name}`))
   const claims = own.filter(({ object }) => object.kind === 'PersistentVolumeClaim')
-  const text = JSON.stringify([...objects, ...claims].map(({ object }) => object))
-  const mayUse = ({ name, annotations = {} }: SourceObject['object']['metadata']): boolean =>
-    text.includes(JSON.stringify(name)) ||
-    (annotations['storageclass.kubernetes.io/is-default-class'] === 'true' &&
+  const used = [
+    ...[...objects, ...claims].map(({ object }) => valueAt(object, 'spec')),
+    members.map(({ pod }) => pod?.spec?.volumes),
+  ]
+  const text = JSON.stringify(used)
+  const mayUse = ({ object }: SourceObject): boolean =>
+    ['metadata.name', 'spec.claimRef.name', 'spec.storageClassName']
+      .flatMap((field) => textAt(object, field) ?? [])
+      .some((name) => text.includes(JSON.stringify(name))) ||
+    (object.metadata.annotations?.['storageclass.kubernetes.io/is-default-class'] === 'true' &&
       !text.includes('"storageClass'))
-  return narrow
-    .filter(({ object: { metadata } }) => !isOwn(metadata.name) && mayUse(metadata))
+  return limiting
+    .filter((one) => !ids.has(`${one.object.kind} ${one.object.metadata.name}`) && mayUse(one))
+    .slice(0, 1)
     .map(({ object, origin }) => ({
       path: fileOf(origin),
-      reason: `${origin} limits the zones of the StorageClass ${object.metadata.name}, which is deployed apart from the database. Name both, each with -f.`,
+      reason: `${origin} limits the zones of the ${object.kind} ${object.metadata.name}, which is deployed apart from the database. Name both, each with -f.`,
     }))
+}
+
+/** No rule needs what a Secret with such a name or path holds. */
+const CREDENTIALS =
+  /tls|ssl|cert|\bca\b|key|pass|cred|auth|token|user|login|secret|\.(crt|pem)|_(db|database)$/i
+const SETTINGS_FILE = /\.(cnf|conf|cfg|ini|properties|ya?ml|xml|sh)( |$)/
+
+/** The fields of volumes and variables that name an object. One key of a Secret is left to the rule that reads its variable. */
+const REFERENCES = Object.entries({
+  ConfigMap: ['configMap.name', 'configMapRef.name', 'valueFrom.configMapKeyRef.name'],
+  PersistentVolumeClaim: ['persistentVolumeClaim.claimName'],
+  Secret: ['secret.secretName', 'secret.name', 'secretRef.name'],
+}).flatMap(([kind, fields]) => fields.map((field) => ({ kind, field })))
+
+/** The objects that the servers' pods name, and that the source lacks. The settings in a Secret are never read. */
+export function unseenObjects({ objects }: Source, { parts }: DiscoveredDatabase): Unapplied[] {
+  // An operator makes the objects that its pods name.
+  const specs = parts.flatMap(({ kind, template }) => (isDatabaseKind(kind) ? [] : template.spec))
+  const containers = specs.flatMap((spec) =>
+    [spec?.initContainers ?? [], spec?.containers ?? []].flat(),
+  )
+  const mounts = containers.flatMap(({ volumeMounts = [] }) => volumeMounts)
+  const users = [
+    ...specs.flatMap((spec) => spec?.volumes ?? []).flatMap((one) => one.projected?.sources ?? one),
+    ...containers.flatMap(({ env = [], envFrom = [] }) => [env, envFrom].flat()),
+  ]
+  const lackOf = (user: object, kind: string, name?: string): string | undefined => {
+    if (name === undefined || name === 'kube-root-ca.crt') return undefined
+    const found = objects.find(
+      ({ object }) => object.kind?.endsWith(kind) && object.metadata.name === name,
+    )
+    const lack = found ? undefined : `the ${kind} ${name}, which is not among its manifests`
+    if (kind !== 'Secret') return lack
+    const keys = ['data', 'stringData'].flatMap((one) => Object.keys(recordAt(found?.object, one)))
+    const words = textsIn([
+      user,
+      keys,
+      mounts.filter((one) => one.name === textAt(user, 'name')),
+    ]).join(' ')
+    const hasSettings = SETTINGS_FILE.test(words) || keys.some((key) => !CREDENTIALS.test(key))
+    if (hasSettings) return `the Secret ${name}, whose settings were not read`
+    return CREDENTIALS.test(words) ? undefined : lack
+  }
+  const lacks = users.flatMap((user) =>
+    REFERENCES.flatMap(({ kind, field }) => lackOf(user, kind, textAt(user, field)) ?? []),
+  )
+  return [...new Set(lacks)].map((what) => ({ reason: `Its pods use ${what}.` }))
 }
 
 /** The defaults of variables in a database's schema files. */

@@ -13,7 +13,7 @@ import { needsLocalDisks } from '../../cluster/manifests/transform/lab-class.ts'
 import { mapObjects } from '../../cluster/manifests/transform/map-objects.ts'
 import { asNodes, PLAIN_ROOM, roomFor, type ShapedNode } from './nodes.ts'
 import { neededSpare, startsInAnotherOrder } from './orders.ts'
-import { followsZone, knownPools, requirementSchema } from '../topology/known-pools.ts'
+import { followsZone, karpenterPools, requirementSchema } from '../topology/known-pools.ts'
 import { nodesIn } from './pools.ts'
 import { spreadKeysOf, type Unplaced, unplacedOn } from './schedule.ts'
 import { demandsOf, type WantedPods, wantedPods } from './wanted-pods.ts'
@@ -47,7 +47,7 @@ export function labShapeOf(
   const copies = deployments.flatMap((one) => copyIn(one) ?? [])
   const original = copies[0] && nodesOfCopy(copies[0])
   const zones = original?.zones ?? zonesOf(objects)
-  const known = knownPools(objects)
+  const known = karpenterPools(objects)
   const kinds = zones.slice(0, MAX_LAB_ZONES).flatMap((zone) => nodesIn(zone, wanted.flat(), known))
   const room = roomFor(wanted.flat())
   const unplaced = (nodes: readonly ShapedNode[], size: NodeSize): Unplaced[] =>

@@ -97,8 +97,7 @@ export function assessSubjects(
     const [first] = unapplied
     // An evident risk answers the doubt of the objects, so only what was not applied is still open.
     const doubt =
-      (evident && first?.reason) ??
-      ofObjects ??
+      (evident ? first?.reason : ofObjects) ??
       (open &&
         `${open.reason} If that is harmless here, give the reason in the annotation ${ACCEPT}${open.id}.`) ??
       (first ? first.reason : null)
@@ -186,6 +185,6 @@ function resultOf(
     .join(', and ')
   return {
     result: 'no-risk-found',
-    reason: `Without any one zone, ${left}. This assumes ${assumes ? `${assumes}. It also assumes ` : ''}that the zone fails cleanly, that the others can carry its load, and that the API server stays up.`,
+    reason: `Without any one zone, ${left}. This assumes ${assumes ? `${assumes}. It also assumes ` : ''}that the zone fails cleanly, that the others can carry its load, and that the API server stays up. It covers the servers, and not their clients.`,
   }
 }

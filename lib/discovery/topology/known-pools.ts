@@ -1,25 +1,13 @@
-import type {
-  V1NodeSelectorRequirement,
-  V1NodeSelectorTerm,
-  V1Pod,
-  V1Taint,
-} from '@kubernetes/client-node'
+import type { V1NodeSelectorRequirement, V1NodeSelectorTerm, V1Pod } from '@kubernetes/client-node'
 import { z } from 'zod'
+import { listAt, textAt } from '../../base/std/fields.ts'
 import { NODE_POOL_LABEL } from '../../cluster/kube/autoscalers.ts'
 import { isZoneOrIdKey, meets } from '../../cluster/kube/volume-affinity.ts'
 import type { ManifestObject } from '../../cluster/manifests/manifest-object.ts'
 import { toleratesAll } from '../../cluster/scheduling/taints.ts'
 import { requiredOf } from './allowed-zones.ts'
-
-/** A pool that the manifests define themselves. */
-export interface KnownPool {
-  readonly name: string
-  readonly origin: string
-  /** Each value that a label of its nodes may have. */
-  readonly labels: readonly (readonly [key: string, value: string])[]
-  readonly zones: readonly V1NodeSelectorRequirement[]
-  readonly taints: V1Taint[]
-}
+import { eksctlPools, isClusterConfig, mostZonesOf } from './eksctl-pools.ts'
+import type { KnownPool } from './pool.ts'
 
 /** Nodes outside of any pool have these too. */
 const OF_ANY_NODE = /^([\w.]+\.)?kubernetes\.io\//
@@ -57,8 +45,22 @@ export function followsZone(key: string): boolean {
   return /(^|[/._-])(az|(availability)?zone(-?id)?)$/i.test(key)
 }
 
-/** The NodePools of Karpenter among these objects. */
+/** The NodePools of Karpenter and the node groups of eksctl among these objects. */
 export function knownPools(objects: readonly ManifestObject[]): KnownPool[] {
+  return [...karpenterPools(objects), ...objects.flatMap(eksctlPools)]
+}
+
+/** Whether an object defines nodes that no known pool describes, or keeps all nodes in fewer than three zones. */
+export function mayLimitNodes(one: ManifestObject): boolean {
+  const { kind = '' } = one.object
+  if (isClusterConfig(one)) return mostZonesOf(one) < 3
+  if (/^(Node(Group|Pool)|InstanceGroup|Machine(Deployment|Pool|Set)|Provisioner)$/i.test(kind))
+    return karpenterPools([one]).length === 0
+  const subnets = kind.endsWith('NodeClass') ? listAt(one.object, 'spec.subnetSelectorTerms') : []
+  return subnets.length > 0 && subnets.length < 3 && subnets.every((term) => textAt(term, 'id'))
+}
+
+export function karpenterPools(objects: readonly ManifestObject[]): KnownPool[] {
   return objects.flatMap(({ object, origin }) => {
     const template = nodePoolSchema.safeParse(object).data?.spec.template
     if (!template) return []
@@ -96,12 +98,33 @@ export function poolsOf(pod: V1Pod, pools: readonly KnownPool[]): KnownPool[][] 
   })
 }
 
-/** The pools that may take a pod which selects no nodes, if together they have fewer than three zones. */
-export function narrowDefaultsOf(pod: V1Pod, pools: readonly KnownPool[]): KnownPool[] {
-  if (requiredOf(pod, choosesNodes).flat().length > 0) return []
-  const open = pools.filter((pool) => toleratesAll(pod, { spec: pool }))
-  const named = open.map(zonesOfPool)
-  return named.every(Boolean) && new Set(named.flat()).size < 3 ? open : []
+/** Whether a pod asks for nodes with a label that only some pools give them. */
+export function selectsNodes(pod: V1Pod): boolean {
+  return requiredOf(pod, choosesNodes).every((term) =>
+    term.some(({ operator }) => operator === 'In' || operator === 'Exists'),
+  )
+}
+
+/**
+ * The pools that may take a pod in some cluster, if they have fewer than three zones there and `tieToPools` doesn't
+ * show that. It ties no pod that selects nothing, counts no nodes, and joins the pools of all clusters.
+ */
+export function narrowPoolsOf(pod: V1Pod, pools: readonly KnownPool[]): KnownPool[] {
+  const selected = poolsOf(pod, pools).flat()
+  const open = selectsNodes(pod)
+    ? selected
+    : pools.filter((pool) => toleratesAll(pod, { spec: pool }))
+  const countNamed = (some: readonly KnownPool[]): number => {
+    const named = some.map(zonesOfPool)
+    return named.every(Boolean) ? new Set(named.flat()).size : Infinity
+  }
+  const applied = Math.min(3, selected.length > 0 ? countNamed(selected) : Infinity)
+  const clusters = new Set(open.flatMap(({ cluster }) => cluster ?? []))
+  return (clusters.size > 0 ? [...clusters] : [undefined]).flatMap((name) => {
+    const some = open.filter(({ cluster = name }) => cluster === name)
+    const most = some.reduce((sum, { mostZones = Infinity }) => sum + mostZones, 0)
+    return Math.min(countNamed(some), most) < applied ? some : []
+  })
 }
 
 function choosesNodes(key: string): boolean {
@@ -128,7 +151,7 @@ export function tieToPools(pod: V1Pod, pools: readonly KnownPool[]): void {
 }
 
 /** The names or ids of a pool's zones. Only `In` names any, so it is undefined for a pool without that. */
-function zonesOfPool({ zones }: KnownPool): string[] | undefined {
+export function zonesOfPool({ zones }: KnownPool): string[] | undefined {
   return zones
     .filter(({ operator }) => operator === 'In')
     .map(({ key, values = [] }) =>

@@ -33,6 +33,8 @@ export function leftOutOf({ leftOut }: Survey, root: string): string[] {
   return leftOut.map(({ kind, path }) => `${kind} ${path.replace(`${root}/`, '')}`).toSorted()
 }
 
+export const MAY_BE_EMPTY: GateFlags = { failOn: 'medium', allowNoDatabase: true }
+
 export function exitCodeOf(survey: Survey, flags: GateFlags = { failOn: 'medium' }): number {
   try {
     return checkGate(survey, flags).exitCode

@@ -23,6 +23,14 @@ test.for(Object.entries(KUBECTL_READS.files))('the file %j holds %s', ([text, va
   expect(read(text)).toEqual(parse(values))
 })
 
+test.for([
+  ['a: &k x\nb:\n  *k:\n    c: 1\n    d: 2', { a: 'x', b: { x: { c: 1, d: 2 } } }],
+  ['- &k x\n- *k: 1\n- { *k: 2 }', ['x', { x: 1 }, { x: 2 }]],
+  ['a: &k x\n*k: |\n  *k: y\nb: "*k: "', { a: 'x', x: '*k: y\n', b: '*k: ' }],
+] as const)('an alias may be a key, as for kubectl: %j', ([text, value]) => {
+  expect(readYaml(text, 'a.yaml')[0]?.value).toEqual(value)
+})
+
 test('what can’t be read is named by its line, and so is what is probably not meant', () => {
   const notices: string[] = []
   const text = 'a: 1\n---\n\nb: 1\nc:\n  - d: 12345678901234567890\n    d: 2\n'

@@ -1,11 +1,13 @@
 import {
   type Alias,
+  CST,
   type Document,
   isAlias,
   isCollection,
   isMap,
   isScalar,
   isSeq,
+  Lexer,
   LineCounter,
   type Node,
   parseAllDocuments,
@@ -138,6 +140,18 @@ function parse(text: string, budget: ReadingBudget): Parsed {
   return first
 }
 
+/** kubectl reads `*app:` as a key, but this parser takes the colon for a part of the alias. So it gets a space. */
+function withAliasKeys(text: string): string {
+  if (!/\*[\w-]+:(\s|$)/.test(text)) return text
+  let isBeforeScalar = false
+  return Array.from(new Lexer().lex(text), (token) => {
+    const wasScalar = isBeforeScalar
+    isBeforeScalar = token === CST.SCALAR
+    if (isBeforeScalar || token === CST.DOCUMENT || token === CST.FLOW_END) return ''
+    return wasScalar ? token : token.replace(/^(\*[\w-]+):$/, '$1 :')
+  }).join('')
+}
+
 function parseOnce(text: string): Parsed {
   const lines = new LineCounter()
   const documents = parseAllDocuments(text, {
@@ -182,7 +196,7 @@ class Reader {
     this.#above = above
     this.#file = file
     this.#tell = tell
-    const { document, lines } = parse(text, budget)
+    const { document, lines } = parse(withAliasKeys(text), budget)
     this.#document = document
     this.#lines = lines
   }

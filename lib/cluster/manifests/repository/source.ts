@@ -8,6 +8,8 @@ export interface Source {
   readonly objects: readonly SourceObject[]
   /** The arguments after `--manifests` with which a run reads it. Absent for plain files. */
   readonly args?: readonly string[]
+  /** The real path of the chart that it was rendered from. */
+  readonly chart?: string
   /** Without `args`: the files and folders from which a run can take its objects. */
   readonly paths?: readonly SourcePath[]
   /** The shell command that prints its objects, if they differ from those in its files. */

@@ -3,7 +3,7 @@ import type { ManifestObject } from '../../../cluster/manifests/manifest-object.
 import { isSops } from '../../../cluster/manifests/read/encrypted.ts'
 import { fileOf, type Source } from '../../../cluster/manifests/repository/source.ts'
 import type { Install } from './gitops.ts'
-import { withVariable } from './other-tools.ts'
+import { withVariable } from './unread-files.ts'
 
 export interface FluxVariables extends Pick<Source, 'unsettled' | 'noCommand'> {
   readonly values: ReadonlyMap<string, string>

@@ -12,9 +12,10 @@ import {
 } from './kustomization.ts'
 import { type FluxVariables, fluxVariables } from './flux-variables.ts'
 import { overridesOf } from './overrides.ts'
-import { OtherTools } from './other-tools.ts'
+import { UnreadFiles } from './unread-files.ts'
+import { valuesOf } from './values-files.ts'
 import { type Release, releaseOf, releasesOfKustomization } from './releases.ts'
-import { readChart, readInstalledChart, type RenderedChart } from './render-chart.ts'
+import { readCharts, readInstalledChart, type RenderedChart } from './render-chart.ts'
 import { KustomizationRenderer, withMetadata } from './render-kustomization.ts'
 import {
   foldersUp,
@@ -40,6 +41,13 @@ export interface Interests {
   readonly databaseMentionedIn: (text: string) => string | undefined
 }
 
+export interface ChartOptions {
+  /** For the charts among the named paths. */
+  readonly values?: readonly string[] | undefined
+  /** For objects without one. */
+  readonly namespace?: string | undefined
+}
+
 const LIMITS_ZONES: ReadonlySet<unknown> = new Set(['NodePool', 'StorageClass'])
 
 interface Added {
@@ -58,7 +66,7 @@ interface Target {
 /** Collects sources, and follows the objects of Flux and Argo CD in them to the folders that they install. */
 export class Follower {
   readonly kustomizations: Kustomizations
-  readonly otherTools: OtherTools
+  readonly unread: UnreadFiles
   /** The files and folders that are part of a source by now. */
   readonly reached = new Set<string>()
   readonly #repository: Repository
@@ -74,11 +82,11 @@ export class Follower {
   constructor(
     repository: Repository,
     scratch: Scratch,
-    { isDatabase, isDatabaseRelease }: Interests,
+    { isDatabase, isDatabaseRelease, databaseMentionedIn }: Interests,
   ) {
     this.#repository = repository
     this.#scratch = scratch
-    this.otherTools = new OtherTools(repository)
+    this.unread = new UnreadFiles(repository, databaseMentionedIn)
     this.kustomizations = new Kustomizations(repository)
     const isOfInterest = (install: Install): boolean =>
       install.path !== undefined ||
@@ -142,36 +150,32 @@ export class Follower {
     await this.add(this.withDefaults(await this.render(top)), { folder: top.folder })
   }
 
-  async addChart(folder: string, namespace: string | undefined): Promise<void> {
-    const chart = await readChart(
-      this.#repository,
-      folder,
-      namespace === undefined ? {} : { namespace },
-    )
-    await this.add(this.takeChart(folder, chart, { hasValues: false }), { folder })
+  /** Renders a chart with its own values and with each of its values files, unless the user has named values for it. */
+  async renderChart(
+    folder: string,
+    { values = [], namespace }: ChartOptions,
+    isNamed = false,
+  ): Promise<Source[]> {
+    const given = isNamed ? values : []
+    const found =
+      given.length > 0 ? { sets: [], unsure: [] } : valuesOf(folder, this.#repository, this.unread)
+    const options = { values: given, ...(namespace !== undefined && { namespace }) }
+    const charts = await readCharts(this.#repository, folder, options, found, isNamed)
+    return charts.map((chart) => this.#takeChart(folder, chart))
   }
 
-  /** @param hasValues unset if it was rendered with its own values only */
-  takeChart(
-    folder: string,
-    { source, releases }: RenderedChart,
-    { hasValues, isNamed = false }: { readonly hasValues: boolean; readonly isNamed?: boolean },
-  ): Source {
+  #takeChart(folder: string, { source, releases, failure, values = [] }: RenderedChart): Source {
+    for (const file of values) this.unread.applied.add(resolve(file))
     this.reached.add(folder)
     this.#releases.push(...releases)
-    if (source.objects.length === 0) return source
-    const unapplied = [
-      ...(source.unapplied ?? []),
-      ...(isNamed && hasValues ? [] : this.otherTools.installersOf(folder, hasValues)),
-      ...(hasValues ? [] : this.otherTools.valuesFor(folder)),
-    ]
-    return { ...source, ...(unapplied.length > 0 && { unapplied }) }
+    if (failure) this.#repository.leaveOut(failure)
+    return source
   }
 
   /** Gives variables their defaults, in a source that nothing is known to install. */
   withDefaults(source: Source): Source {
     const objects = source.objects.map((one) => substitute(one))
-    return { ...source, objects, unsettled: (variable) => this.otherTools.setterOf(variable) }
+    return { ...source, objects, unsettled: (variable) => this.unread.setterOf(variable) }
   }
 
   async render(top: Kustomization): Promise<Source> {
@@ -184,8 +188,10 @@ export class Follower {
   }
 
   reach(top: Kustomization): void {
-    for (const { folder, resources, inputs } of withIncluded(top))
+    for (const { folder, resources, inputs } of withIncluded(top)) {
       for (const path of [folder, ...resources.values(), ...inputs.values()]) this.reached.add(path)
+      for (const path of inputs.values()) this.unread.applied.add(path)
+    }
   }
 
   async #follow(install: Install, parent: Added): Promise<void> {
@@ -206,10 +212,9 @@ export class Follower {
     if (this.#followed.has(key) || chain.some((one) => one.folder === folder)) return
     this.#followed.add(key)
     const source = isChart(folder)
-      ? this.takeChart(
+      ? this.#takeChart(
           folder,
           await readInstalledChart(this.#repository, this.#scratch, install, target, parent.source),
-          { hasValues: true },
         )
       : await this.#renderInstalled(install, folder, variables)
     const { namespace } = install

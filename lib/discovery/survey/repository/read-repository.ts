@@ -6,7 +6,7 @@ import type { ManifestObject } from '../../../cluster/manifests/manifest-object.
 import { noObjectIn, readObjects, withoutRepeats } from '../../../cluster/manifests/manifests.ts'
 import { isChart } from '../../../cluster/manifests/read/helm.ts'
 import { KUSTOMIZATION_FILES } from '../../../cluster/manifests/read/kustomize.ts'
-import { Follower, installsItself, type Interests } from './follow.ts'
+import { type ChartOptions, Follower, installsItself, type Interests } from './follow.ts'
 import { installsOf } from './gitops.ts'
 import { distinct, groupFiles, type Piece, withNamespaces } from './group-files.ts'
 import {
@@ -18,7 +18,6 @@ import {
 } from './kustomization.ts'
 import { type NamedPiece, sourceOfGroup } from './plain-source.ts'
 import { type Release, releasesOfHelmfile } from './releases.ts'
-import { readChart } from './render-chart.ts'
 import {
   foldersUp,
   isFolder,
@@ -28,21 +27,15 @@ import {
   type RepositoryOptions,
 } from '../../../cluster/manifests/repository/repository.ts'
 import { Scratch } from '../../../cluster/manifests/repository/scratch.ts'
-import {
-  invalid,
-  type LeftOut,
-  type Source,
-  type Unapplied,
-  type Variable,
-} from '../../../cluster/manifests/repository/source.ts'
+import { invalid, type LeftOut, type Source } from '../../../cluster/manifests/repository/source.ts'
+import { isClusterConfig } from '../../topology/eksctl-pools.ts'
+import type { UnreadFiles } from './unread-files.ts'
 
-export interface ReadOptions extends RepositoryOptions, Interests {
+export interface ReadOptions extends RepositoryOptions, Interests, ChartOptions {
   readonly isSchema?: (path: string) => boolean
   readonly mayHaveSchemaJob?: (objects: readonly ManifestObject[]) => boolean
-  /** For the charts among the paths. */
-  readonly values?: readonly string[] | undefined
-  /** For objects without one. */
-  readonly namespace?: string | undefined
+  /** Set if a folder may have no objects. */
+  readonly mayBeEmpty?: boolean | undefined
   /** Objects that came through a pipe. They count as a named file. */
   readonly piped?: readonly ManifestObject[]
 }
@@ -52,8 +45,7 @@ export interface Contents {
   readonly releases: readonly Release[]
   readonly leftOut: readonly LeftOut[]
   readonly schemas: readonly SchemaPath[]
-  /** See `OtherTools.setterOf`. */
-  readonly setterOf: (variable: Variable) => Unapplied | undefined
+  readonly unread: UnreadFiles
 }
 
 export interface SchemaPath {
@@ -127,28 +119,24 @@ class Reader {
       for (const top of tops.filter((one) => !isComponent(one) || isDue === rounds.at(-1)))
         if (isOpen(top.folder)) await follower.addKustomization(top)
       for (const chart of charts.filter(isDue))
-        if (isOpen(chart)) await follower.addChart(chart, this.#options.namespace)
+        if (isOpen(chart))
+          for (const source of await follower.renderChart(chart, this.#options))
+            await follower.add(source, { folder: chart })
     }
     const helmfiles = [...files, ...this.#named.filter((path) => !isFolder(path))].flatMap((file) =>
       releasesOfHelmfile(file, repository.nameOf(file)),
     )
     const releases = [...follower.releases, ...helmfiles]
-    this.#refuseEmpty()
-    const allCharts = [...charts, ...this.#named.filter(isChart)]
-    follower.otherTools.nameUnread(this.#options.databaseMentionedIn, allCharts, releases)
+    if (!this.#options.mayBeEmpty) this.#refuseEmpty()
+    follower.unread.nameUnread(releases)
     const schemas = [...new Set([...this.#namedSchemas, ...repository.schemaFiles])]
       .toSorted()
       .map((file) => ({
         path: repository.nameOf(file),
         isNamed: this.#namedSchemas.includes(file),
       }))
-    return {
-      sources: follower.sources,
-      releases,
-      leftOut: repository.leftOut,
-      schemas,
-      setterOf: (variable) => follower.otherTools.setterOf(variable),
-    }
+    const { sources, unread } = follower
+    return { sources, releases, leftOut: repository.leftOut, schemas, unread }
   }
 
   /** A folder without objects is a mistake, such as a chart whose output went elsewhere. */
@@ -211,7 +199,7 @@ class Reader {
 
   /** The files, charts and kustomizations that the user named. They are read as `run` reads them. */
   async #namedPieces(): Promise<NamedPiece[]> {
-    const { piped = [], values = [], namespace } = this.#options
+    const { piped = [] } = this.#options
     const pieces: NamedPiece[] = []
     if (piped.length > 0) {
       const source = { name: 'stdin', objects: piped, args: ['PATH'] }
@@ -221,12 +209,9 @@ class Reader {
       const folder = isKustomizationFile(path) ? dirname(path) : path
       let source: Source | undefined
       if (isChart(path)) {
-        const options = { values, ...(namespace !== undefined && { namespace }) }
-        source = this.#follower.takeChart(
-          path,
-          await readChart(this.#repository, path, options, true),
-          { hasValues: values.length > 0, isNamed: true },
-        )
+        const [first, ...others] = await this.#follower.renderChart(path, this.#options, true)
+        source = first
+        for (const other of others) await this.#follower.add(other)
       } else if (isFolder(folder) && kustomizationFile(folder))
         source = await this.#renderNamed(folder)
       else if (!isFolder(path) && releasesOfHelmfile(path, '').length === 0) {
@@ -287,6 +272,7 @@ class Reader {
     // A schema's Job that no kustomization lists may be applied by hand.
     const isApplied =
       kustomizationFile(folder) === undefined ||
+      objects.some(isClusterConfig) ||
       (this.#options.mayHaveSchemaJob?.(objects) && !objects.some(this.#options.isDatabase))
     if (isApplied && !(objects.some(isPatch) && isBelowOne()))
       return [

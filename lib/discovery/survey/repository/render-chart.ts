@@ -11,6 +11,7 @@ import {
   releaseNameOf,
   renderChart,
 } from '../../../cluster/manifests/read/helm.ts'
+import type { ChartValues } from './values-files.ts'
 import type { Install } from './gitops.ts'
 import { helmWords } from './parameters.ts'
 import { helmCommand, isLibraryChart, type Release, releasesOfChart } from './releases.ts'
@@ -19,6 +20,7 @@ import type { Scratch } from '../../../cluster/manifests/repository/scratch.ts'
 import {
   fileOf,
   invalid,
+  type LeftOut,
   type Source,
   type SourceObject,
 } from '../../../cluster/manifests/repository/source.ts'
@@ -27,10 +29,51 @@ import {
 export interface RenderedChart {
   readonly source: Source
   readonly releases: readonly Release[]
+  /** The files that it was rendered with. */
+  readonly values?: readonly string[] | undefined
+  readonly failure?: LeftOut | undefined
+}
+
+/** Renders a chart with these options, and once for each set of values files. Each of those is named as its last file. */
+export async function readCharts(
+  repository: Repository,
+  folder: string,
+  options: HelmOptions,
+  { sets, unsure }: ChartValues,
+  isNamed: boolean,
+): Promise<RenderedChart[]> {
+  const [own, others] = await Promise.all([
+    readChart(repository, folder, options, isNamed),
+    Promise.all(
+      sets.map(async (files) => {
+        const values = files.map((file) => repository.nameOf(file))
+        const { source, failure } = await readChart(
+          repository,
+          folder,
+          { ...options, values },
+          isNamed,
+        )
+        return { source: { ...source, name: values.at(-1) ?? '' }, releases: [], values, failure }
+      }),
+    ),
+  ])
+  const rendered = others.filter(({ failure }) => !failure)
+  const failed = others.flatMap(({ source: { name: path }, failure }) =>
+    failure ? { path, reason: `The values ${path} were not applied. ${failure.reason}` } : [],
+  )
+  for (const one of own.failure && rendered.length === 0 ? [] : failed)
+    repository.leaveOut({ kind: own.failure ? 'invalid' : 'external', ...one })
+  // A chart may need values that it lacks itself.
+  const isBase =
+    rendered.length > 0 && (own.failure ?? repository.isExcluded(join(folder, 'values.yaml')))
+  const unapplied = [...failed, ...unsure]
+  return [...(isBase ? [] : [own]), ...rendered].map((one) =>
+    unapplied.length > 0 ? { ...one, source: { ...one.source, unapplied } } : one,
+  )
 }
 
 /** Renders a chart of the repository. Each object's origin is its template. */
-export async function readChart(
+async function readChart(
   repository: Repository,
   folder: string,
   options: HelmOptions,
@@ -61,16 +104,19 @@ export async function readChart(
       })
     })
     if (isNamed && objects.length === 0) throw noObjectIn(name)
-    return { source: { name, objects, args: [name, ...values] }, releases: [] }
+    return {
+      source: { name, objects, args: [name, ...values], chart: folder },
+      releases: [],
+      values: options.values,
+    }
   } catch (error) {
     if (!(error instanceof PreflightError)) throw error
-    repository.leaveOut(invalid(name, error))
     const words = [options.name ?? releaseNameOf(folder), name, ...(isNamed ? values : [])]
     const command = `helm template ${words.map(shellWord).join(' ')}`
     const releases = repository.contains(realPath(file) ?? '')
       ? releasesOfChart(file, name, command)
       : []
-    return { source: { name, objects: [] }, releases }
+    return { source: { name, objects: [] }, releases, failure: invalid(name, error) }
   }
 }
 
@@ -115,37 +161,40 @@ export async function readInstalledChart(
     parameters: set.map((one) => helmWords(one).join('=')),
     ...(namespace !== undefined && { namespace }),
   }
-  const { source, releases } = await readChart(repository, folder, options)
-  const rendered = { name: source.name, objects: source.objects }
+  const { source, ...chart } = await readChart(repository, folder, options)
+  const sourceWith = (more: Partial<Source>): RenderedChart => ({
+    ...chart,
+    source: { name: source.name, objects: source.objects, chart: folder, ...more },
+  })
   if (lacks.length > 0) {
     const reason = `Its chart was rendered without ${lacks.join(', ')}.`
     const command = `npx zonefall survey -f ${[...args, '--values', 'FILE'].map(shellWord).join(' ')}`
     const unapplied = [
       { path: fileOf(by.origin), reason, ...(!lacks.includes('its postRenderers') && { command }) },
     ]
-    return { source: { ...rendered, args: [], unapplied, noCommand: reason }, releases }
+    return sourceWith({ args: [], unapplied, noCommand: reason })
   }
   if (elsewhere.length > 0) {
     const noCommand = `Save the values of ${elsewhere.join(' and ')} as a file, and name that with --values.`
-    return { source: { ...rendered, args: [], noCommand }, releases }
+    return sourceWith({ args: [], noCommand })
   }
   // A template may depend on the name of the release.
   if (inline === undefined && set.length === 0 && options.name === releaseNameOf(folder))
-    return { source: { ...rendered, args }, releases }
+    return sourceWith({ args })
   // The object in the file has only placeholders for what a generator or Flux fills in.
   if (
     (inline !== undefined || set.length > 0) &&
     (by.object.kind === 'ApplicationSet' || wasSubstituted(by))
   ) {
     const noCommand = `Its values are filled into ${by.origin}. Save them as a file, and name that with --values.`
-    return { source: { ...rendered, args: [], noCommand }, releases }
+    return sourceWith({ args: [], noCommand })
   }
   const words = [
     options.name,
     ...args,
     ...(namespace === undefined ? [] : ['--namespace', namespace]),
   ]
-  return { source: { ...rendered, command: helmCommand(install, parent, words) }, releases }
+  return sourceWith({ command: helmCommand(install, parent, words) })
 }
 
 function wasSubstituted({ variables }: SourceObject): boolean {

@@ -1,0 +1,281 @@
+import { expect, test, vi } from 'vitest'
+import { stringify } from 'yaml'
+import { ring, workload } from '../../../test/benches/team-repository.ts'
+import { needsTool } from '../../base/std/testing/needs-tool.ts'
+import { repositoryOf } from '../../cluster/manifests/testing/repository.ts'
+import { makeSurvey } from './survey.ts'
+import { answerOf, AT_RISK, CLEAR, configMap, type Files, UNREAD } from './testing/answers.ts'
+import { surveyOf } from './testing/of-repository.ts'
+import { rowsOf } from './testing/results.ts'
+
+vi.setConfig({ testTimeout: 120_000 })
+
+/** A sound ring with more fields in its pods and in their container. */
+const ringWith = (pod: object, container: object = {}): unknown =>
+  JSON.parse(JSON.stringify(ring()), (key, value) =>
+    key === 'spec' && 'containers' in value
+      ? { ...value, ...pod, containers: [{ ...value.containers[0], ...container }] }
+      : value,
+  )
+const object = (apiVersion: string, kind: string, name: string, more: object): object => ({
+  apiVersion,
+  kind,
+  metadata: { name },
+  ...more,
+})
+const apart = (one: object): Files => ({
+  'infra/a.yaml': one,
+  'infra/kustomization.yaml': { resources: ['a.yaml'] },
+})
+
+test.for([
+  ['deploy.sh', 'kubectl apply -f k8s/\nkubectl scale statefulset ring --replicas=2', UNREAD],
+  ['bin/deploy', '#!/bin/sh\nkubectl -n shop patch sts/ring -p "$PATCH"', UNREAD],
+  ['ci.yml', "- run: yq -i '.spec.replicas = 2' k8s/db.yaml", UNREAD],
+  ['ci.yml', '- run: sed -i s/3/2/ "$ROOT"/k8s/*.yaml', UNREAD],
+  ['a.sh', 'echo "  replicas: 2" >> k8s/db.yaml', UNREAD],
+  ['a.sh', 'cat k8s/db.yaml | sed s/3/2/ | kubectl apply -f -', UNREAD],
+  ['a.sh', 'kubectl scale sts ring --replicas=$(kubectl get nodes | wc -l)', UNREAD],
+  ['a.sh', 'SET=ring\nkubectl scale sts "$SET" --replicas=2', UNREAD],
+  ['a.sh', 'kubectl exec ring-2 -- nodetool decommission', UNREAD],
+  ['play.yml', '- k8s_scale:\n    name: ring\n    replicas: 2', UNREAD],
+  ['a.tf', 'resource "cassandra_keyspace" "orders" {}', UNREAD],
+  ['a.tf', 'module "eks" {\n  eks_managed_node_groups = {}\n}', UNREAD],
+  ['a.sh', 'eksctl create cluster --zones a,b', UNREAD],
+  ['a.sh', 'gcloud container \\\n clusters create a --zone b', UNREAD],
+  ['a.sh', 'kubectl apply -f k8s/db.yaml && kubectl -n shop rollout status sts/ring', CLEAR],
+  ['a.sh', '# kubectl scale sts ring\nkubectl get pods -l app=ring | grep Running', CLEAR],
+  ['a.sh', 'sed -i s/1/2/ web/db.yaml\nkubectl scale deploy ring-api --replicas=2', CLEAR],
+  ['ci.yml', '- name: Check the ring\n  run: npx zonefall survey -f k8s/db.yaml', CLEAR],
+  ['a.sh', 'N="$(kubectl get sts ring | wc -l | tr -d " ")" || die "ring is absent"', CLEAR],
+  ['ci.yml', 'services:\n  ring: # like ring\n    image: cassandra', CLEAR],
+  ['.env', 'DB_HOST=ring\nDB_URL=cassandra://shop@ring:9042', CLEAR],
+  ['compose.yaml', 'services:\n  ring:\n    image: cassandra', CLEAR],
+  ['README.md', 'kubectl scale statefulset ring --replicas=2', CLEAR],
+])('a sound ring beside %s with %j', async ([path = '', text, answer]) => {
+  expect(await answerOf({ 'k8s/db.yaml': ring(), [path]: text })).toBe(answer)
+})
+
+const mounting = (volume: object, mountPath = '/etc/more'): unknown =>
+  ringWith(
+    { volumes: [{ name: 'more', ...volume }] },
+    {
+      volumeMounts: [
+        { name: 'data', mountPath: '/var/lib/cassandra' },
+        { name: 'more', mountPath },
+      ],
+    },
+  )
+const TUNING = { configMap: { name: 'tuning' } }
+const SECRET = { secret: { secretName: 'more' } }
+const secret = (key: string): Files => ({
+  'k8s/a.yaml': object('v1', 'Secret', 'more', { stringData: { [key]: 'a' } }),
+})
+
+test.for<[string, unknown, Files, string]>([
+  ['a ConfigMap in no file', mounting(TUNING), {}, UNREAD],
+  ['a projected one', mounting({ projected: { sources: [TUNING] } }), {}, UNREAD],
+  ['one for variables', ringWith({}, { envFrom: [{ configMapRef: { name: 'a' } }] }), {}, UNREAD],
+  ['one that is deployed apart', mounting(TUNING), apart(configMap('tuning', {})), UNREAD],
+  ['one beside them', mounting(TUNING), { 'k8s/a.yaml': configMap('tuning', {}) }, CLEAR],
+  ['a Secret in no file', mounting(SECRET), {}, UNREAD],
+  ['one with certificates', mounting(SECRET, '/etc/tls'), {}, CLEAR],
+  ['one with settings', mounting(SECRET), secret('cassandra.yaml'), UNREAD],
+  [
+    'one with variables',
+    ringWith({}, { envFrom: [{ secretRef: { name: 'more' } }] }),
+    secret('CASSANDRA_RACK'),
+    UNREAD,
+  ],
+  ['one with a password', mounting(SECRET), secret('password'), CLEAR],
+])('pods that name %s', async ([, db, files, answer]) => {
+  expect(await answerOf({ 'k8s/db.yaml': db, ...files })).toBe(answer)
+})
+
+test.for<[object, string]>([
+  [{ claimRef: { name: 'data-ring-0' } }, UNREAD],
+  [{ storageClassName: 'gp3' }, UNREAD],
+  [{ storageClassName: 'other' }, CLEAR],
+])('a volume in one zone that is deployed apart, with %j', async ([spec, answer]) => {
+  const matchExpressions = [{ key: 'topology.kubernetes.io/zone', operator: 'In', values: ['a'] }]
+  const nodeAffinity = { required: { nodeSelectorTerms: [{ matchExpressions }] } }
+  const volume = object('v1', 'PersistentVolume', 'a', { spec: { ...spec, nodeAffinity } })
+  expect(await answerOf({ 'k8s/db.yaml': ring(), ...apart(volume) })).toBe(answer)
+})
+
+const zones = (letters: string): string[] => Array.from(letters, (one) => `eu-west-1${one}`)
+const eksctl = (cluster: object, group: object = {}, name = 'shop'): object =>
+  object('eksctl.io/v1alpha5', 'ClusterConfig', name, {
+    ...cluster,
+    managedNodeGroups: [{ name: 'data', desiredCapacity: 3, labels: { team: 'db' }, ...group }],
+  })
+const THREE = { availabilityZones: zones('abc') }
+const SUBNETS = {
+  vpc: {
+    subnets: { private: Object.fromEntries(zones('abc').map((az, at) => [`s${at}`, { az }])) },
+  },
+}
+const nodeClass = (...terms: object[]): object =>
+  object('karpenter.k8s.aws/v1', 'EC2NodeClass', 'a', { spec: { subnetSelectorTerms: terms } })
+
+test.for<[string, object, selecting: string, other: string]>([
+  ['a cluster in three zones', eksctl(THREE), CLEAR, CLEAR],
+  ['a cluster in two', eksctl({ availabilityZones: zones('ab') }), AT_RISK, UNREAD],
+  ['a group in one', eksctl(THREE, { availabilityZones: zones('a') }), AT_RISK, UNREAD],
+  ['a group in two subnets', eksctl(SUBNETS, { subnets: ['s0', 's1'] }), AT_RISK, UNREAD],
+  ['a group in all subnets', eksctl(SUBNETS), CLEAR, CLEAR],
+  ['a group in two unknown subnets', eksctl(THREE, { subnets: ['x', 'y'] }), UNREAD, UNREAD],
+  ['a group of two nodes', eksctl(THREE, { desiredCapacity: 2 }), UNREAD, UNREAD],
+  ['a group with other labels', eksctl(THREE, { labels: {} }), UNREAD, CLEAR],
+  ['the default zones', eksctl({}), CLEAR, CLEAR],
+  [
+    'those of us-east-1',
+    { ...eksctl({}), metadata: { name: 'a', region: 'us-east-1' } },
+    UNREAD,
+    UNREAD,
+  ],
+  [
+    'two clusters',
+    [eksctl(THREE), eksctl(THREE, { availabilityZones: zones('a') }, 'b')],
+    UNREAD,
+    UNREAD,
+  ],
+  ['a node class with two subnets', nodeClass({ id: 'a' }, { id: 'b' }), UNREAD, UNREAD],
+  ['a node class with tags', nodeClass({ tags: { a: 'b' } }), CLEAR, CLEAR],
+  [
+    'a pool that is not read',
+    object('karpenter.sh/v1', 'NODEPOOL', 'a', { spec: {} }),
+    UNREAD,
+    UNREAD,
+  ],
+])('a ring that selects nodes or not, beside %s', async ([, nodes, selecting, other]) => {
+  const answers = [ringWith({ nodeSelector: { team: 'db' } }), ring()].map((db) =>
+    answerOf({ 'k8s/db.yaml': db, 'cluster.yaml': nodes }),
+  )
+  expect(await Promise.all(answers)).toEqual([selecting, other])
+})
+
+test.for([
+  ['proxysql', UNREAD],
+  ['shop', CLEAR],
+])("the remote chart %s names a server of Galera's", async ([chart, answer]) => {
+  const spec = { chart: { spec: { chart } }, values: { servers: [{ address: 'ring-0.ring' }] } }
+  const release = object('helm.toolkit.fluxcd.io/v2', 'HelmRelease', 'a', { spec })
+  const env = [
+    {
+      name: 'MARIADB_GALERA_CLUSTER_ADDRESS',
+      value: 'gcomm://ring-0.ring,ring-1.ring,ring-2.ring',
+    },
+  ]
+  const volumeMounts = [{ name: 'data', mountPath: '/bitnami/mariadb' }]
+  const galera = ringWith({}, { image: 'bitnami/mariadb-galera', env, volumeMounts })
+  const [database] = (await surveyOf({ 'db.yaml': galera, 'a.yaml': release })).databases
+  expect([database?.system, database?.unapplied ? UNREAD : CLEAR]).toEqual(['Galera', answer])
+})
+
+test.for([
+  { name: 'DATABASE_URL', value: 'cassandra://ring-0.ring:9042' },
+  { name: 'CASSANDRA_REPLICATION_FACTOR', value: '1' },
+])('the result says that it leaves out a client with $name', async (variable) => {
+  const api = workload('Deployment', 'api', { image: 'example.com/api', env: [variable] })
+  expect((await surveyOf({ 'db.yaml': ring(), 'api.yaml': api })).databases).toMatchObject([
+    { result: 'no-risk-found', reason: expect.stringContaining('and not their clients') },
+  ])
+})
+
+const CHART = {
+  'charts/ring/Chart.yaml': { apiVersion: 'v2', name: 'ring', version: '1.0.0' },
+  'charts/ring/values.yaml': { replicas: 3 },
+  'charts/ring/templates/db.yaml': ring()
+    .map((one) => stringify(one))
+    .join('---\n')
+    .replace('replicas: 3', 'replicas: {{ required "It is needed." .Values.replicas }}'),
+}
+const INSTALL = 'helm upgrade --install ring charts/ring'
+const OWN = 'no-risk-found charts/ring'
+const IN_DOUBT = ['cant-tell charts/ring']
+const PROD = { 'envs/prod.yaml': { domain: 'a', stage: 'prod', replicas: 1 } }
+
+test.runIf(needsTool('helm')).for<[string, Files, string[]]>([
+  ['a plain installation', { Makefile: `a:\n\t${INSTALL} --namespace shop --wait` }, [OWN]],
+  [
+    'a hook that lints it',
+    { '.pre-commit-config.yaml': '- id: helmlint\n  files: ^charts/ring' },
+    [OWN],
+  ],
+  [
+    'a pipeline that sets a value',
+    { 'helm-values/ci.yml': `- run: ${INSTALL} --set replicas=1` },
+    IN_DOUBT,
+  ],
+  [
+    'a script in it that does',
+    { 'charts/ring/a.sh': 'helm install a . --set replicas=1' },
+    IN_DOUBT,
+  ],
+  ['values that are in no file', { 'a.sh': `${INSTALL} -f "$VALUES"` }, IN_DOUBT],
+  [
+    'values that a README gives it',
+    { ...PROD, 'README.md': `${INSTALL} -f envs/prod.yaml` },
+    ['at-risk envs/prod.yaml', OWN],
+  ],
+  ['values that nothing names', PROD, IN_DOUBT],
+  ['values that only a sentence names', { ...PROD, 'README.md': 'Edit envs/prod.yaml.' }, IN_DOUBT],
+  [
+    'values for another chart',
+    { ...PROD, 'a.sh': 'helm install a bitnami/nginx -f envs/prod.yaml' },
+    [OWN],
+  ],
+  ['values that helm refuses', { 'charts/ring/values-prod.yaml': 'replicas: [' }, IN_DOUBT],
+  [
+    'values for each environment',
+    {
+      Makefile: `a:\n\t${INSTALL} -f charts/ring/values-$(ENV).yaml`,
+      'charts/ring/values-dev.yaml': { replicas: 1 },
+      'charts/ring/values-prod.yaml': { replicas: 3 },
+    },
+    ['at-risk charts/ring/values-dev.yaml', OWN, `${OWN}/values-prod.yaml`],
+  ],
+  [
+    'values in layers',
+    {
+      ...PROD,
+      'top.yaml': { replicas: 3 },
+      'a.sh': `${INSTALL} -f envs/prod.yaml --values=top.yaml`,
+    },
+    [OWN, 'no-risk-found top.yaml'],
+  ],
+  [
+    'the values that it needs',
+    { 'charts/ring/values.yaml': {}, 'charts/ring/values-prod.yaml': { replicas: 3 } },
+    [`${OWN}/values-prod.yaml`],
+  ],
+])('a chart beside %s', async ([, files, rows]) => {
+  const root = repositoryOf({ ...CHART, ...files })
+  expect(rowsOf(await makeSurvey({ file: [root] }), root)).toEqual(
+    rows.map((row) => `default/ring ${row}`),
+  )
+})
+
+test.runIf(needsTool('helm'))(
+  'a chart that only one of its values files renders stops the gate',
+  async () => {
+    const values = { 'charts/ring/values.yaml': {}, 'charts/ring/values-prod.yaml': { other: 1 } }
+    expect(
+      await answerOf(
+        { ...CHART, ...values, 'charts/ring/values-dev.yaml': { replicas: 3 } },
+        { failOn: 'high' },
+      ),
+    ).toBe(UNREAD)
+  },
+)
+
+test.runIf(needsTool('helm'))(
+  '--exclude takes any values file, and the command has the one that is left',
+  async () => {
+    const chart = `${repositoryOf({ ...CHART, 'charts/ring/values-prod.yaml': { replicas: 3 } })}/charts/ring`
+    expect((await makeSurvey({ file: [chart], exclude: ['values.yaml'] })).databases).toMatchObject(
+      [{ run: `npx zonefall run --manifests ${chart} --values ${chart}/values-prod.yaml` }],
+    )
+  },
+)

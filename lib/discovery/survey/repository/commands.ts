@@ -1,0 +1,59 @@
+/** Scripts and configurations as lines of text. It lists what is harmless, so that anything unknown raises a doubt. */
+import { resolve } from 'node:path'
+
+/** These read, check or print something, or apply manifests as they are. */
+const HARMLESS_PROGRAMS = [
+  /\b(kubectl|oc)\W?( +-\S+( +[^-\s]\S*)?)* +(apply|create +(-|secret|namespace)|get|describe|logs|wait|rollout|port-forward|delete|diff|top|kustomize|exec .* (status|ping)\b)/i,
+  /\b(helm\W? +\w|kustomize +build|docker +(build|push|pull|tag|run|compose)|git +(add|commit)|aws +\S+ +(describe|list)|eksctl +create +\w+ +(-f|--config-file))/i,
+  /(^|[\s@'"])(zonefall|kubeconform|\w+lint|envsubst|echo|printf|Write-Host|die|log|info|warn|cat|grep|rg|head|tail|sort|cut|tr|wc|base64)(\s|\W*$)/,
+  /^\W*(\w+=)?\W*$/,
+]
+/** A title, a key without a value, a client's setting, or a manifest in a list of files. */
+const HARMLESS_LINE =
+  /^\W*(name: *\S+ +\S|[\w-]+:$|(export +)?[\w.-]*(description|hosts?|hostname|user|username|password|driver|image|engine)\W*[:=] *\S+$|([\w-]+: *)?[\w./*'"-]+\.ya?ml\W*$)/i
+const REDIRECTION = /> *(?!\/dev\/null|\$null)[\w$"'./]/
+
+/** The commands of a script, or the lines of another file. */
+export function commandsIn(text: string): string[] {
+  return text
+    .replaceAll(/\$\((\w+)\)|\$\{\{[^}\n]*\}\}/g, '$${$1}')
+    .split(/ # .*|\n|&&|\|\||;/)
+    .map((command) => command.trim())
+    .filter(Boolean)
+}
+
+/** Whether it leaves the servers as their manifests describe them. The values that helm gets are another matter. */
+export function isHarmless(command: string): boolean {
+  if (HARMLESS_LINE.test(command)) return true
+  const stages = command.split(/\||\$\(|`/)
+  return (
+    !REDIRECTION.test(command) &&
+    stages.every((stage) => HARMLESS_PROGRAMS.some((one) => one.test(stage)))
+  )
+}
+
+/** Whether helm installs a chart here, and doesn't only check it. */
+export function installsChart(command: string): boolean {
+  const [, verb] = /\bhelm\b.*?\s(install|upgrade|template)\s/i.exec(command) ?? []
+  const onlyPrints = verb === 'template' || command.includes('--dry-run')
+  return verb !== undefined && (!onlyPrints || /\|.*\b(apply|create)\b/.test(command))
+}
+
+/** The words that may be paths. A variable in them becomes `*`. */
+export function wordsIn(command: string): string[] {
+  return command.replaceAll(/"?\$(\{[^}]*\}|\w+)"?/g, '*').match(/[\w./*-]+/g) ?? []
+}
+
+/** Matches the paths that a word may stand for. A script's working directory is unknown, so only their end counts. */
+export function patternOf(word: string): RegExp {
+  const end = word.replaceAll(/^((\.\.?|\*)?\/)+|\/$/g, '')
+  return new RegExp(`(^|/)${RegExp.escape(end).replaceAll(String.raw`\*`, '[^/]*')}$`)
+}
+
+/** Whether a word may stand for a folder, in a command that runs in one of these folders or anywhere else. */
+export function namesFolder(word: string, folder: string, from: readonly string[]): boolean {
+  return (
+    from.some((one) => resolve(one, word) === folder) ||
+    (/\w\/./.test(word) && !word.includes('**') && patternOf(word).test(folder))
+  )
+}
