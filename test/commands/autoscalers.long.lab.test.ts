@@ -57,7 +57,7 @@ test('without consent to a freeze, outages are skipped, and the run is not green
   delete body.data?.['addNodesTo']
   await bench.owner.core.replaceNamespacedConfigMap({ ...CONSENT, body })
   const why = /needs the fault zone-outage \(Karpenter .* does not name zonefall, karpenter\/db\)/
-  expect((await bench.zonefall('list', ...on())).stdout).toMatch(why)
+  expect((await bench.zonefall('list', '--samples', ...on())).stdout).toMatch(why)
   const mine = join(import.meta.dirname, '../../manifests/cassandra')
   const { code, stdout } = await bench.zonefall(
     'run',

@@ -101,11 +101,11 @@ describe('once its owner has applied what init wrote', () => {
   })
 
   test('list says what runs there, also by the settings alone', async () => {
-    const named = await bench.zonefall('list', ...on)
+    const named = await bench.zonefall('list', '--samples', ...on)
     expect(named.stdout).toMatch(/\n {2}cassandra\/power-cut\/held\n(?: {4}[^\n]+\n){2} {4}runs\n/)
     expect(named.stdout).toMatch(/skipped: needs the capability capacity/)
     // The config file names the target, and is found in the folder.
-    const settled = await bench.zonefall('list', '--context', bench.context)
+    const settled = await bench.zonefall('list', '--samples', '--context', bench.context)
     expect([settled.code, settled.stdout]).toEqual([0, named.stdout])
     const { code, stderr } = await bench.zonefall('list', '--config', 'nowhere.ts')
     expect([code, stderr]).toEqual([3, expect.stringContaining('There is no config file')])
