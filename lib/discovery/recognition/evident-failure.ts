@@ -40,13 +40,22 @@ const HIDDEN =
  * servers, or nothing makes its servers replicate. If they are only prepared for it, the answer is unknown.
  */
 export function evidentFailure(
-  { objects, servers: all, operator }: Inventory,
+  inventory: Inventory,
   facts: Pick<DatabaseFacts, 'name' | 'port' | 'title'>,
   access: DatabaseAccess = {},
 ): EvidentFailure | undefined {
-  if (operator) return undefined
-  // `replica: 3` is a typo to refuse, not one server.
-  if (objects.some(({ object }) => unknownFields(object).length > 0)) return undefined
+  const failure = inventory.operator ? undefined : failureOf(inventory, facts, access)
+  // `replica: 3` is a typo to refuse, not one server. The known fields take long to load, so they come last.
+  const hasTypo =
+    failure && inventory.objects.some(({ object }) => unknownFields(object).length > 0)
+  return hasTypo ? undefined : failure
+}
+
+function failureOf(
+  { objects, servers: all }: Inventory,
+  facts: Pick<DatabaseFacts, 'name' | 'port' | 'title'>,
+  access: DatabaseAccess,
+): EvidentFailure | undefined {
   const servers = serversOf(all, facts).filter(({ replicas }) => replicas > 0)
   const count = servers.reduce((sum, { replicas }) => sum + replicas, 0)
   const names = servers.map(({ one }) => one.object.metadata.name).join(', ')

@@ -1,22 +1,26 @@
 /** Scripts and configurations as lines of text. It lists what is harmless, so that anything unknown raises a doubt. */
 import { resolve } from 'node:path'
 
+/** What may stand before a program: a key of a pipeline, a keyword of the shell, or a variable. */
+const LEAD =
+  /^(\$\w+ = |\W|[\w-]+: |(if|then|else|do|while|until|sudo|npx|sh|export)\s|\w+=("?$|\S+ +(?=\w)))*/
 /** These read, check or print something, or apply manifests as they are. */
 const HARMLESS_PROGRAMS = [
-  /\b(kubectl|oc)\W?( +-\S+( +[^-\s]\S*)?)* +(apply|create +(-|secret|namespace)|get|describe|logs|wait|rollout|port-forward|delete|diff|top|kustomize|exec .* (status|ping)\b)/i,
-  /\b(helm\W? +\w|kustomize +build|docker +(build|push|pull|tag|run|compose)|git +(add|commit)|aws +\S+ +(describe|list)|eksctl +create +\w+ +(-f|--config-file))/i,
-  /(^|[\s@'"])(zonefall|kubeconform|\w+lint|envsubst|echo|printf|Write-Host|die|log|info|warn|cat|grep|rg|head|tail|sort|cut|tr|wc|base64)(\s|\W*$)/,
-  /^\W*(\w+=)?\W*$/,
+  /^(kubectl|oc)\W?( +-\S+( +[^-\s]\S*)?)* +(apply|create +(-|secret|namespace)|get|describe|logs|wait|rollout|port-forward|delete|diff|top|kustomize|exec .* (status|ping)\b)/i,
+  /^(helm\W? +\w|kustomize +build|docker +(build|push|pull|tag|run|compose)|git +(add|commit)|aws +\S+ +(describe|list)|eksctl +create +\w+ +(-f|--config-file))/i,
+  /^(zonefall|kubeconform|\w+lint|envsubst|echo|printf|Write-Host|die|log|info|warn|cat|grep|rg|head|tail|sort|cut|tr|wc|base64)(\s|\W*$)/,
 ]
 /** A title, a key without a value, a client's setting, or a manifest in a list of files. */
 const HARMLESS_LINE =
-  /^\W*(name: *\S+ +\S|[\w-]+:$|(export +)?[\w.-]*(description|hosts?|hostname|user|username|password|driver|image|engine)\W*[:=] *\S+$|([\w-]+: *)?[\w./*'"-]+\.ya?ml\W*$)/i
+  /^\W*(name: *\S+ +\S|(?!\w*node)[\w-]+:$|(export +)?[\w.-]*(description|hosts?|hostname|user|username|password|driver|image|engine)\W*[:=] *\S+$|([\w-]+: *)?[\w./*'"-]+\.ya?ml\W*$)/i
 const REDIRECTION = /> *(?!\/dev\/null|\$null)[\w$"'./]/
 
 /** The commands of a script, or the lines of another file. */
 export function commandsIn(text: string): string[] {
   return text
     .replaceAll(/\$\((\w+)\)|\$\{\{[^}\n]*\}\}/g, '$${$1}')
+    // A line that begins with an option continues a command, as in YAML's folded texts.
+    .replaceAll(/`?\r?\n[ \t]*(?=--?[a-z])/g, ' ')
     .split(/ # .*|\n|&&|\|\||;/)
     .map((command) => command.trim())
     .filter(Boolean)
@@ -25,11 +29,10 @@ export function commandsIn(text: string): string[] {
 /** Whether it leaves the servers as their manifests describe them. The values that helm gets are another matter. */
 export function isHarmless(command: string): boolean {
   if (HARMLESS_LINE.test(command)) return true
-  const stages = command.split(/\||\$\(|`/)
-  return (
-    !REDIRECTION.test(command) &&
-    stages.every((stage) => HARMLESS_PROGRAMS.some((one) => one.test(stage)))
-  )
+  const programs = command.split(/\||\$\(|`/).map((stage) => stage.replace(LEAD, ''))
+  const isKnown = (program: string): boolean =>
+    program === '' ? programs.length > 1 : HARMLESS_PROGRAMS.some((one) => one.test(program))
+  return !REDIRECTION.test(command) && programs.every(isKnown)
 }
 
 /** Whether helm installs a chart here, and doesn't only check it. */
@@ -47,7 +50,7 @@ export function wordsIn(command: string): string[] {
 /** Matches the paths that a word may stand for. A script's working directory is unknown, so only their end counts. */
 export function patternOf(word: string): RegExp {
   const end = word.replaceAll(/^((\.\.?|\*)?\/)+|\/$/g, '')
-  return new RegExp(`(^|/)${RegExp.escape(end).replaceAll(String.raw`\*`, '[^/]*')}$`)
+  return new RegExp(`(^|/)${RegExp.escape(end).replaceAll(/(\\\*)+/g, '[^/]*')}$`)
 }
 
 /** Whether a word may stand for a folder, in a command that runs in one of these folders or anywhere else. */

@@ -35,7 +35,7 @@ const NEVER_DEPLOYED = /^(docker-)?compose\b|^\.(pre-commit|\w*lint)|^(dependabo
 /** What helm reads of a chart, and what is there for its tests and its readers. */
 const OF_CHART = /^((Chart|values)\.yaml$|(templates|charts|crds|files|ci|tests?|examples?)\/)/
 const DEFINES_NODES =
-  /node[_-]?(group|pool)|aws_eks_cluster|\b(eksctl|kops|aks) +create|clusters +create/i
+  /(?<!\/)node[_-]?(group|pool)|aws_eks_cluster|\b(eksctl|kops|aks) +create|clusters +create/i
 const RENDER = 'npx zonefall survey -f -'
 
 export class UnreadFiles {
@@ -95,7 +95,7 @@ export class UnreadFiles {
   /** @param objects the workloads of the database, and the ConfigMaps that they name */
   about(
     { name, system, schemas = [] }: DiscoveredDatabase,
-    { chart }: Source,
+    { chart, name: source }: Source,
     objects: readonly SourceObject[],
   ): Unapplied[] {
     const names = [name, ...objects.map(({ object }) => object.metadata.name)].map((one) =>
@@ -107,27 +107,33 @@ export class UnreadFiles {
       String.raw`(?<![\w@-]|//)(${names.join('|')})(-\d+)?(?![\w-]|[:./][\w/*$])`,
     )
     const paths = objects.map(({ origin }) => resolve(fileOf(origin)))
-    const namesPath = (file: string, command: string): boolean =>
-      wordsIn(command).some((word) =>
-        chart
-          ? namesFolder(
+    const folder = chart ?? resolve(source)
+    const namesPath = (command: string): boolean => {
+      // Only a pipe changes the manifests of a whole folder.
+      const isForFolder = chart !== undefined || command.includes('|')
+      const words = isForFolder || /\.(ya?ml|json)/.test(command) ? wordsIn(command) : []
+      return words.some((word) =>
+        /\w.*\.(ya?ml|json)$/.test(word)
+          ? paths.some((path) => patternOf(word).test(path))
+          : isForFolder &&
+            namesFolder(
               word,
-              chart,
-              installsChart(command) ? [dirname(file), ...this.#repository.roots] : [],
-            )
-          : /\w.*\.(ya?ml|json)$/.test(word) && paths.some((path) => patternOf(word).test(path)),
+              folder,
+              installsChart(command) ? [folder, dirname(folder)] : chart ? [] : [dirname(folder)],
+            ),
       )
+    }
     const isProxy = (text: string): boolean =>
       system?.proxy?.test(text) === true && text.includes(name)
     const read = new Set(schemas.map(({ path }) => resolve(path)))
     const isClient = (word: string): boolean =>
       system?.clients?.some(({ program }) => program.test(word)) === true
     const concerns = (file: string, command: string): boolean => {
-      if (installsChart(command) && !chart) return isProxy(command)
-      if (this.#isLanguage(file) && system?.schema?.keyword.test(command)) return true
+      if (!chart && installsChart(command)) return isProxy(command)
+      if (system?.schema?.keyword.test(command) && this.#isLanguage(file)) return true
       // A schema's statements were read from its script.
       if (read.has(file) && wordsIn(command).some(isClient)) return false
-      return named.test(command) || namesPath(file, command)
+      return named.test(command) || namesPath(command)
     }
     return [
       ...[...this.#commands].flatMap(([file, commands]) => {

@@ -17,6 +17,10 @@ export interface ChartValues {
 /** Without this or the name of a database, a chart is not worth more calls of helm. */
 const MAY_STORE = /StatefulSet|[cC]laim|^kind: *\w*Cluster\b|^dependencies:/m
 
+/** Values that are in no file. A variable after the chart's path may hold any options. */
+const OTHER_VALUES =
+  /--(set|post-renderer|reuse)|[/.]\S*\s(.*\s)?(?<!(-[nf]|namespace|values|timeout|context|version) )"?\$/
+
 /**
  * A file is for a chart if a command gives it to the chart, or if it has some of the chart's keys and its path
  * has the chart's name. With the keys alone, it would be a guess, and could raise a wrong risk.
@@ -36,7 +40,7 @@ export function valuesOf(chart: string, repository: Repository, unread: UnreadFi
     const from = [dirname(file), ...repository.roots]
     const isChart = (word: string): boolean => !word.includes('*') && namesFolder(word, chart, from)
     const sets = wordsIn(command).some(isChart) ? setsOf(command, chart, [defaults, ...files]) : []
-    if (sets.length > 0 && !/--(set|post-renderer|reuse)/.test(command)) unread.applied.add(command)
+    if (sets.length > 0 && !OTHER_VALUES.test(command)) unread.applied.add(command)
     return sets.filter((set) => set.some((one) => one !== defaults))
   })
   const keys = new Set(keysIn(unread.textOf(defaults)))
