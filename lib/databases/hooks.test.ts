@@ -27,6 +27,11 @@ test.each([
   ['export default { trail: () => ({}) }', 'only the functions deployment and trial'],
   ['export default { trial: {} }', 'only the functions deployment and trial'],
   ['export const trial = () => ({})', 'The default export of'],
+  [
+    'export default { trial: (steps) => ({ ...steps, setle() {} }) }',
+    'setle, which zonefall never',
+  ],
+  ['export default { trial: (steps) => ({ ...steps, risksLeftBehind() {} }) }', 'never calls'],
   ['throw new Error("broken")', "can't be imported"],
 ])('the module `%s` is refused', async (source, message) => {
   await expect(withHooks(source)).rejects.toThrow(message)

@@ -40,6 +40,28 @@ export async function loadHooks(
   )
 }
 
+const STEPS = Object.keys({
+  isSharded: true,
+  review: true,
+  promote: true,
+  leaders: true,
+  prepareClients: true,
+  unavailableData: true,
+  diagnose: true,
+  answeringServers: true,
+  settle: true,
+} satisfies Record<keyof TestedDatabase, true>)
+
+/** @throws PreflightError for a step that no trial calls, because the trial would pass without its check */
+function withKnownSteps(trial: TestedDatabase, title: string): TestedDatabase {
+  const unknown = Object.keys(trial).filter((step) => !STEPS.includes(step))
+  if (unknown.length === 0) return trial
+  throw new PreflightError(
+    `The hook trial of ${title} returns ${unknown.join(', ')}, which zonefall never calls.`,
+    { hint: `The steps of a trial are ${STEPS.join(', ')}.` },
+  )
+}
+
 /** What a scenario uses of a database. */
 export function applyHooks(
   facts: DatabaseFacts,
@@ -49,6 +71,6 @@ export function applyHooks(
   const trial = genericZoneTest(facts)
   return {
     database: hooks.deployment ? { ...hooks.deployment(database), facts } : database,
-    trial: hooks.trial ? hooks.trial(trial) : trial,
+    trial: hooks.trial ? withKnownSteps(hooks.trial(trial), facts.title) : trial,
   }
 }

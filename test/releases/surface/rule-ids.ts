@@ -6,7 +6,9 @@ export function rulesOf(root: string): string[] {
   // Releases up to 0.5.0 have the page directly in that folder.
   const [page] = globSync('docs/**/rules.md', { cwd: root })
   const text = page === undefined ? '' : readFileSync(join(root, page), 'utf8')
-  return [...text.matchAll(/^\| `([a-z\d-]+)` \|/gm)].map(([, id]) => `rule ${id}`)
+  // An id begins a row or an item, or stands in a line that lists only ids.
+  const places = text.match(/^[-|] `[a-z\d-]+`|^(?:`[a-z\d-]+`[,.] ?)+$/gm) ?? []
+  return places.flatMap((place) => [...place.matchAll(/`(.+?)`/g)].map(([, id]) => `rule ${id}`))
 }
 
 /** The ids of the risks and causes that trials raise. No command lists them, so they come from the source. */
