@@ -48,6 +48,13 @@ test.for([
   ['bin/tool', 'a\0b', CLEAR],
   ['a.tf', 'resource "cassandra_keyspace" "orders" {}', UNREAD],
   ['a.tf', 'module "eks" {\n  eks_managed_node_groups = {}\n}', UNREAD],
+  ['a.tf', 'resource "google_container_cluster" "a" {}', UNREAD],
+  ['stack.json', '{ "Resources": { "A": { "Type": "AWS::EKS::Nodegroup" } } }', UNREAD],
+  ['stack.yaml', 'Resources:\n  A:\n    Type: AWS::EKS::Cluster', UNREAD],
+  ['dashboard.json', '{ "title": "ring", "by": "nodegroup" }', CLEAR],
+  ['package.json', '{ "scripts": { "a": "kubectl scale sts ring --replicas=2" } }', UNREAD],
+  ['package.json', '{ "name": "ring", "scripts": { "a": "kubectl get sts ring" } }', CLEAR],
+  ['a.sh', 'for f in k8s/*; do\n  sed s/3/2/ "$f" | kubectl apply -f -\ndone', UNREAD],
   ['a.sh', 'eksctl create cluster --zones a,b', UNREAD],
   ['a.sh', 'gcloud container \\\n clusters create a --zone b', UNREAD],
   ['a.sh', 'kubectl apply -f k8s/db.yaml && kubectl -n shop rollout status sts/ring', CLEAR],
@@ -61,6 +68,11 @@ test.for([
   ['README.md', 'kubectl scale statefulset ring --replicas=2', CLEAR],
 ])('a sound ring beside %s with %j', async ([path = '', text, answer]) => {
   expect(await answerOf({ 'k8s/db.yaml': ring(), [path]: text })).toBe(answer)
+})
+
+test('a cluster in the code of a CDK defines nodes', async () => {
+  const files = { 'cdk.json': '{}', 'stack.ts': "new eks.Cluster(this, 'a', { vpc })" }
+  expect(await answerOf({ 'k8s/db.yaml': ring(), ...files })).toBe(UNREAD)
 })
 
 const mounting = (volume: object, mountPath = '/etc/more'): unknown =>
@@ -133,6 +145,7 @@ test.for<[string, object, selecting: string, other: string]>([
   ['a group in all subnets', eksctl(SUBNETS), CLEAR, CLEAR],
   ['a group in two unknown subnets', eksctl(THREE, { subnets: ['x', 'y'] }), UNREAD, UNREAD],
   ['a group of two nodes', eksctl(THREE, { desiredCapacity: 2 }), UNREAD, UNREAD],
+  ['a group that could grow', eksctl(THREE, { desiredCapacity: 1, maxSize: 4 }), UNREAD, UNREAD],
   ['a group with other labels', eksctl(THREE, { labels: {} }), UNREAD, CLEAR],
   ['the default zones', eksctl({}), CLEAR, CLEAR],
   [
@@ -232,6 +245,16 @@ test.runIf(needsTool('helm')).for<[string, Files, string[]]>([
     'values that a README gives it',
     { ...PROD, 'README.md': `${INSTALL} -f envs/prod.yaml` },
     ['at-risk envs/prod.yaml', OWN],
+  ],
+  [
+    'values in JSON',
+    { 'charts/ring/values-prod.json': '{ "replicas": 1 }', 'charts/ring/values.schema.json': '{}' },
+    ['at-risk charts/ring/values-prod.json', OWN],
+  ],
+  [
+    'values in a hidden folder',
+    { '.deploy/values-prod.json': '{ "replicas": 1 }' },
+    ['at-risk .deploy/values-prod.json', OWN],
   ],
   ['values that nothing names', PROD, IN_DOUBT],
   ['values that only a sentence names', { ...PROD, 'README.md': 'Edit envs/prod.yaml.' }, IN_DOUBT],

@@ -31,8 +31,10 @@ function poolOf({ object, origin }: ManifestObject, group: unknown, isManaged: b
   const own = [...textsAt(group, 'availabilityZones'), ...textsAt(group, 'subnets')]
   const places = own.length > 0 ? placesOf(own, object) : placesOfCluster(object)
   const areNamed = places.length > 0 && places.every(isZoneName)
-  const sizes = ['maxSize', 'desiredCapacity', 'minSize'].map((field) => valueAt(group, field))
-  const size = sizes.find((one) => one !== undefined) ?? DEFAULT_SIZE
+  // Only an autoscaler makes a group grow, and only one that starts empty shows that there is one.
+  const sizes = ['desiredCapacity', 'minSize', 'maxSize'].map((field) => valueAt(group, field))
+  const given = sizes.filter((one) => one !== undefined)
+  const size = (given[0] === 0 ? given.at(-1) : given[0]) ?? DEFAULT_SIZE
   const labels: Record<string, unknown> = {
     ...recordAt(group, 'labels'),
     'alpha.eksctl.io/cluster-name': object.metadata.name,

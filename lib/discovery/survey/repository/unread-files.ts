@@ -1,6 +1,7 @@
 /** The scripts and configurations that a survey doesn't read. It only searches their text for names. */
 import { basename, dirname, join, resolve } from 'node:path'
 import { cached } from '../../topology/node-index.ts'
+import { recordAt } from '../../../base/std/fields.ts'
 import { shellWord } from '../../../base/std/shell-word.ts'
 import { TEMPLATE_FILE } from '../../../cluster/manifests/repository/read-file.ts'
 import { readText } from '../../../cluster/manifests/repository/read-text.ts'
@@ -31,11 +32,14 @@ const PROJECT_OF_CODE = /^(Pulumi\.ya?ml|cdk8s\.yaml|cdk(tf)?\.json)$/
 /** Scripts, pipelines and settings. */
 const SCRIPT =
   /\.(ya?ml|sh|bash|ps1|mk|env|envrc|properties|toml|groovy|gotmpl)$|^\.env|^(make|just|jenkins)file$/i
+/** Most JSON is data. This has scripts, or the values of a chart. */
+const JSON_SCRIPT = /^package\.json$|values.*(?<!\.schema)\.json$/
+const CLOUDFORMATION_NODES = /AWS::EKS::(Cluster|Nodegroup)\b/
 const NEVER_DEPLOYED = /^(docker-)?compose\b|^\.(pre-commit|\w*lint)|^(dependabot|mkdocs)\.|-lock\./
 /** What helm reads of a chart, and what is there for its tests and its readers. */
 const OF_CHART = /^((Chart|values)\.yaml$|(templates|charts|crds|files|ci|tests?|examples?)\/)/
 const DEFINES_NODES =
-  /(?<!\/)node[_-]?(group|pool)|aws_eks_cluster|\b(eksctl|kops|aks) +create|clusters +create/i
+  /(?<!\/)node[_-]?(group|pool)|(aws_eks|google_container|azurerm_kubernetes)_cluster|\beks\.Cluster\(|\b(eksctl|kops|aks) +create|clusters +create/i
 const RENDER = 'npx zonefall survey -f -'
 
 export class UnreadFiles {
@@ -111,9 +115,9 @@ export class UnreadFiles {
     const namesPath = (command: string): boolean => {
       // Only a pipe changes the manifests of a whole folder.
       const isForFolder = chart !== undefined || command.includes('|')
-      const words = isForFolder || /\.(ya?ml|json)/.test(command) ? wordsIn(command) : []
+      const words = isForFolder || /\.(ya?ml|json)|\/\*/.test(command) ? wordsIn(command) : []
       return words.some((word) =>
-        /\w.*\.(ya?ml|json)$/.test(word)
+        /\w.*(\.(ya?ml|json)|\/\*)$/.test(word)
           ? paths.some((path) => patternOf(word).test(path))
           : isForFolder &&
             namesFolder(
@@ -153,9 +157,14 @@ export class UnreadFiles {
   }
 
   definersOfNodes(): string[] {
-    return [...this.#commands]
-      .filter(([, commands]) => commands.some((command) => DEFINES_NODES.test(command)))
-      .map(([file]) => this.#repository.nameOf(file))
+    const defines = (file: string): boolean =>
+      this.#commands.get(file)?.some((command) => DEFINES_NODES.test(command)) === true ||
+      ((this.#commands.has(file) || /\.(json|template)$/.test(file)) &&
+        CLOUDFORMATION_NODES.test(this.textOf(file)))
+    return [...this.#repository.passedFiles]
+      .filter(defines)
+      .toSorted()
+      .map((file) => this.#repository.nameOf(file))
   }
 
   /** Among the scripts, the configurations, the manifests and the READMEs. */
@@ -192,6 +201,7 @@ export class UnreadFiles {
     const { passedFiles } = this.#repository
     const isScript = (file: string): boolean =>
       SCRIPT.test(basename(file)) ||
+      JSON_SCRIPT.test(basename(file)) ||
       TEMPLATE_FILE.test(file) ||
       this.#isLanguage(file) ||
       (!basename(file).includes('.') && this.textOf(file).startsWith('#!'))
@@ -210,7 +220,9 @@ export class UnreadFiles {
   textOf(file: string): string {
     return cached(this.#texts, file, () => {
       try {
-        return readText(file).text.replaceAll(/^[ \t]*(#(?!!)|\/\/).*|\\\r?\n/gm, '')
+        const { text } = readText(file)
+        if (basename(file) === 'package.json') return scriptsOfPackage(text)
+        return text.replaceAll(/^[ \t]*(#(?!!)|\/\/).*|\\\r?\n/gm, '')
       } catch {
         this.#undecodable.add(file)
         return ''
@@ -240,6 +252,15 @@ export class UnreadFiles {
       LANGUAGE.test(basename(file)) ||
       (projects.size > 0 && CODE.test(file) && foldersUp(file).some((one) => projects.has(one)))
     )
+  }
+}
+
+/** Its dependencies may have the name of a database too. A file that doesn't parse is searched whole. */
+function scriptsOfPackage(text: string): string {
+  try {
+    return Object.values(recordAt(JSON.parse(text), 'scripts')).join('\n')
+  } catch {
+    return text
   }
 }
 

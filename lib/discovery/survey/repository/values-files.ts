@@ -1,5 +1,6 @@
 /** Finds the values files of a chart. */
 import { basename, dirname, join, relative } from 'node:path'
+import { isMap, parseDocument } from 'yaml'
 import { shellWord } from '../../../base/std/shell-word.ts'
 import { isWithin, type Repository } from '../../../cluster/manifests/repository/repository.ts'
 import type { Unapplied } from '../../../cluster/manifests/repository/source.ts'
@@ -28,7 +29,9 @@ const OTHER_VALUES =
 export function valuesOf(chart: string, repository: Repository, unread: UnreadFiles): ChartValues {
   const own = repository.walk(chart)
   const defaults = join(chart, 'values.yaml')
-  const files = unread.scripts().filter((file) => /\.ya?ml$/.test(file) && unread.isUnread(file))
+  const files = unread
+    .scripts()
+    .filter((file) => /\.ya?ml$|values[^/]*\.json$/.test(file) && unread.isUnread(file))
   const installs = [...unread.scripts(), ...unread.readmes()]
     .filter((file) => /helm/i.test(unread.textOf(file)))
     .flatMap((file) =>
@@ -67,11 +70,12 @@ export function valuesOf(chart: string, repository: Repository, unread: UnreadFi
       .filter((text) => text.includes(basename(file)))
       .flatMap(wordsIn)
       .some(
-        (word) => /\w\.ya?ml$/.test(word) && word !== 'values.yaml' && patternOf(word).test(file),
+        (word) =>
+          /\w\.(ya?ml|json)$/.test(word) && word !== 'values.yaml' && patternOf(word).test(file),
       )
   // The settings of pipelines and editors are hidden files.
   const isFree = (file: string): boolean =>
-    !/(^|\/)\.\w/.test(relative(chart, file)) &&
+    (basename(file).includes('values') || !/(^|\/)\.\w/.test(relative(chart, file))) &&
     (isWithin(file, chart) ||
       !(charts.some((one) => one !== chart && isNamedFor(file, one)) || isUsed(file)))
   const candidates = files.filter(
@@ -111,7 +115,11 @@ function setsOf(command: string, chart: string, files: readonly string[]): strin
   )
 }
 
-/** The keys at the top of a YAML file. */
+/** The keys at the top of a YAML file, or of a JSON file. */
 function keysIn(text: string): string[] {
+  if (/^\s*\{/.test(text)) {
+    const { contents } = parseDocument(text)
+    return isMap(contents) ? contents.items.map(({ key }) => String(key)) : []
+  }
   return Array.from(text.matchAll(/^["']?([\w-]+)["']?:/gm), ([, key = '']) => key)
 }
