@@ -316,3 +316,33 @@ test.runIf(needsTool('helm'))(
     )
   },
 )
+
+test.runIf(needsTool('helm'))('a values file that helm refuses stops any gate', async () => {
+  const files = { ...CHART, 'charts/ring/values-prod.yaml': 'replicas:\n\t- 1' }
+  expect(await answerOf(files, { failOn: 'high' })).toBe(UNREAD)
+})
+
+test.for<[unknown, string | undefined]>([
+  ['1.33', '1.33'],
+  [1.34, '1.34'],
+  ['auto', undefined],
+])("the version %j of eksctl's file is that of the survey", async ([version, expected]) => {
+  const cluster = { ...eksctl(THREE), metadata: { name: 'a', version } }
+  const { databases } = await surveyOf({ 'k8s/db.yaml': ring(), 'infra/cluster.yaml': cluster })
+  expect(databases.map(({ run }) => run?.split(' --kubernetes ')[1])).toEqual([expected])
+})
+
+test.runIf(needsTool('helm'))('no command rechecks a chart without its nodes', async () => {
+  const template = CHART['charts/ring/templates/db.yaml'].replace(
+    /^( +)containers:/m,
+    '$1nodeSelector: { team: db }\n$&',
+  )
+  const { databases } = await surveyOf({
+    ...CHART,
+    'charts/ring/templates/db.yaml': template,
+    'cluster.yaml': eksctl(THREE, { availabilityZones: zones('ab') }),
+  })
+  expect(databases.map(({ result, recheck }) => [result, recheck])).toEqual([
+    ['at-risk', undefined],
+  ])
+})

@@ -41,6 +41,7 @@ import {
   knownPools,
   mayLimitNodes,
 } from '../../discovery/topology/known-pools.ts'
+import { oldestVersionOf } from '../../discovery/topology/eksctl-pools.ts'
 import type { KnownPool } from '../../discovery/topology/pool.ts'
 import {
   defaultsInSchemas,
@@ -71,9 +72,10 @@ const COUNT = /^spec\.(replicas|instances)$/
 /** Surveys each source on its own, so that databases of one name in two overlays stay apart. */
 export function surveyContents(
   { sources, releases, leftOut, schemas, unread: files }: Contents,
-  choices: Choices = {},
+  given: Choices = {},
 ): SurveyParts {
   const objects = sources.flatMap((source) => source.objects)
+  const choices = { ...given, kubernetes: given.kubernetes ?? oldestVersionOf(objects) }
   const pools = knownPools(objects)
   const found = sources.map((source) => discoverSource(source, pools, choices))
   const placed = found.flatMap(({ source, subjects, origins }) =>
@@ -256,7 +258,8 @@ function surveySource(
         ...(run !== undefined && { run: run + version }),
         ...(obstacle !== undefined && { obstacle }),
         ...(input && noCommand !== undefined && { noCommand }),
-        ...(isInChart && { recheck: surveyCommandWith(args) + version }),
+        // The chart alone would be cleared of a risk that comes from its nodes.
+        ...(isInChart && !pool && { recheck: surveyCommandWith(args) + version }),
       }
     })
   return { views: [view], databases, proofs: proofsOf(subjects, view, {}), leftOut, variables }

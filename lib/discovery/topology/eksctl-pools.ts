@@ -19,6 +19,16 @@ export function eksctlPools(one: ManifestObject): KnownPool[] {
   )
 }
 
+/** The oldest version of Kubernetes that these clusters have. YAML reads an unquoted 1.30 as a number. */
+export function oldestVersionOf(objects: readonly ManifestObject[]): string | undefined {
+  return objects
+    .filter(isClusterConfig)
+    .map(({ object }) => valueAt(object, 'metadata.version'))
+    .map((version) => (typeof version === 'number' ? version.toFixed(2) : String(version)))
+    .filter((version) => /^1\.\d\d$/.test(version))
+    .toSorted()[0]
+}
+
 /** In how many zones the cluster's nodes can be. Unless the file names them, eksctl takes three, but two in us-east-1. */
 export function mostZonesOf({ object }: ManifestObject): number {
   const byDefault = textAt(object, 'metadata.region') === 'us-east-1' ? 2 : 3

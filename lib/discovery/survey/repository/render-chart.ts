@@ -62,7 +62,7 @@ export async function readCharts(
     failure ? { path, reason: `The values ${path} were not applied. ${failure.reason}` } : [],
   )
   for (const one of own.failure && rendered.length === 0 ? [] : failed)
-    repository.leaveOut({ kind: own.failure ? 'invalid' : 'external', ...one })
+    repository.leaveOut({ kind: 'invalid', ...one })
   // A chart may need values that it lacks itself.
   const isBase =
     rendered.length > 0 && (own.failure ?? repository.isExcluded(join(folder, 'values.yaml')))
