@@ -265,7 +265,7 @@ test("the Cluster of CloudNativePG is read, and its operator's pods in another n
     ],
   })
   await writeFile(join(dir, 'admin'), await readFile(api.kubeconfig))
-  for (const scope of [[], ['--namespace', 'default']])
+  for (const scope of [['--verbose'], ['--verbose', '--namespace', 'default']])
     expect((await survey('admin', ...scope)).stdout).toMatch(/high +webhook-in-one-zone/)
   expect((await survey('reader', '--json')).stdout).toContain('validatingwebhookconfigurations')
 })
