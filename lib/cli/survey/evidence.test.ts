@@ -38,6 +38,8 @@ test.for([
   ['a.sh', 'kubectl scale sts ring --replicas=$(kubectl get nodes | wc -l)', UNREAD],
   ['a.sh', 'SET=ring\nkubectl scale sts "$SET" --replicas=2', UNREAD],
   ['a.sh', 'kubectl exec ring-2 -- nodetool decommission', UNREAD],
+  ['a.sh', 'kubectl -n shop exec ring-0 -- nodetool snapshot', CLEAR],
+  ['a.sh', 'kubectl exec ring-0 -- etcdctl snapshot restore a.db', UNREAD],
   ['a.sh', 'kubectl scale sts ring --replicas=2 -n log', UNREAD],
   ['a.sh', 'kubectl kustomize ./k8s | sed s/3/2/ | kubectl apply -f -', UNREAD],
   ['cluster.yaml.j2', 'nodeGroups:\n  - name: {{ name }}', UNREAD],
@@ -344,5 +346,27 @@ test.runIf(needsTool('helm'))('no command rechecks a chart without its nodes', a
   })
   expect(databases.map(({ result, recheck }) => [result, recheck])).toEqual([
     ['at-risk', undefined],
+  ])
+})
+
+test.for<[string, Files]>([
+  [
+    'none for pods that select team=database.',
+    { 'db.yaml': ringWith({ nodeSelector: { team: 'database' } }), 'a/c.yaml': eksctl(THREE) },
+  ],
+  [
+    'because nodes have no label topology.kubernetes.io/zones.',
+    { 'db.yaml': JSON.parse(JSON.stringify(ring()).replace('.io/zone', '.io/zones')) },
+  ],
+])('the result names the cause: %s', async ([cause, files]) => {
+  expect(JSON.stringify(await surveyOf(files))).toContain(cause)
+})
+
+test('a pattern that excludes nothing is named', async () => {
+  const root = repositoryOf({ 'k8s/db.yaml': ring(), 'dev/db.yaml': ring() })
+  using stderr = vi.spyOn(console, 'error').mockReturnValue()
+  await makeSurvey({ file: [root], exclude: ['dev', 'db.yaml'] })
+  expect(stderr.mock.calls).toEqual([
+    [expect.stringContaining('--exclude db.yaml excludes nothing')],
   ])
 })

@@ -52,7 +52,7 @@ export async function readFiles(
   }
   if (piped.length === 0 && paths[0] && paths.every(isSchemaFile))
     throw schemaWithoutManifests(paths[0])
-  return readRepository(paths, {
+  const contents = await readRepository(paths, {
     piped,
     values,
     exclude,
@@ -66,6 +66,9 @@ export async function readFiles(
     databaseMentionedIn,
     isDatabaseRelease: (release) => databaseIn(release) !== undefined,
   })
+  for (const pattern of contents.unusedPatterns)
+    tellOnce(`--exclude ${pattern} excludes nothing. Give the whole path, or begin it with **/.`)
+  return contents
 }
 
 /** Undefined if the path can't be read. `readObjects` then says why. */

@@ -17,6 +17,7 @@ import {
   mayBeNarrow,
   narrowPoolsOf,
   poolsOf,
+  selectionOf,
   selectsNodes,
   zonesOfPool,
 } from '../../discovery/topology/known-pools.ts'
@@ -105,7 +106,7 @@ export function unappliedNodes(
   const [rival] = selectedPools(database, disputed).filter(mayBeNarrow)
   const [narrow] = templates.flatMap((one) => narrowPoolsOf(one, pools))
   const chosen = templates.map((one) => poolsOf(one, pools).flat())
-  const isUnmatched = templates.some((one, at) => selectsNodes(one) && chosen[at]?.length === 0)
+  const unmatched = templates.find((one, at) => selectsNodes(one) && chosen[at]?.length === 0)
   const hasZones = chosen.every((some) => some.length > 0 && some.every(zonesOfPool))
   const doubts: [origin: string | false | undefined, text: string][] = [
     [
@@ -114,11 +115,11 @@ export function unappliedNodes(
     ],
     [
       narrow?.origin,
-      `defines the pool ${narrow?.name}, and the nodes that its pods may get are in fewer than three zones. Select nodes in three zones`,
+      `defines the pool ${narrow?.name}, and the nodes that its pods may get are in fewer than three zones. It needs three zones and at least three nodes`,
     ],
     [
-      isUnmatched && pools[0]?.origin,
-      'defines nodes, but not those that its pods select. Survey the cluster where it runs',
+      unmatched && pools[0]?.origin,
+      `defines nodes, but none for pods that select ${unmatched && selectionOf(unmatched)}. Check that label and the pools' taints, or survey the cluster where it runs`,
     ],
     [
       !hasZones && definers[0],

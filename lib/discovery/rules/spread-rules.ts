@@ -110,6 +110,8 @@ function looseGroups(
   return loose.length > 0 && isEachSpread() ? [] : loose
 }
 
+const TOPOLOGY_LABEL = /\/(zone|region)$/
+
 function whyLoose(subject: Subject): string {
   const { name, parts, members, around } = subject
   const neighbours = neighboursOf(parts, around)
@@ -124,7 +126,15 @@ function whyLoose(subject: Subject): string {
   const isEmpty = members.some((member) =>
     zoneConstraints(member).some((one) => !scopeOfConstraint(member, one).selector),
   )
-  const why = isEmpty ? ', because a spread constraint with an empty selector counts no pods' : ''
+  const misspelt = members
+    .flatMap(({ template }) => template.spec?.topologySpreadConstraints ?? [])
+    .map(({ topologyKey }) => topologyKey)
+    .find((key) => key.startsWith('topology.kubernetes.io/') && !TOPOLOGY_LABEL.test(key))
+  const why = isEmpty
+    ? ', because a spread constraint with an empty selector counts no pods'
+    : misspelt
+      ? `, because nodes have no label ${misspelt}`
+      : ''
   return `Nothing keeps the pods of ${name} in different zones${why}. Where a zone has several nodes, they are spread only by luck.`
 }
 

@@ -105,6 +105,15 @@ export function selectsNodes(pod: V1Pod): boolean {
   )
 }
 
+/** The labels of pools that a pod asks for, for a message. */
+export function selectionOf(pod: V1Pod): string {
+  const labels = requiredOf(pod, choosesNodes)
+    .flat()
+    .filter(({ operator }) => operator === 'In' || operator === 'Exists')
+    .map(({ key, values }) => (values ? `${key}=${values.join(' or ')}` : key))
+  return [...new Set(labels)].join(', ')
+}
+
 /**
  * The pools that may take a pod in some cluster, if they have fewer than three zones there and `tieToPools` doesn't
  * show that. It ties no pod that selects nothing, counts no nodes, and joins the pools of all clusters.

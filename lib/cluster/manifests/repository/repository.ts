@@ -49,6 +49,8 @@ export class Repository {
   readonly schemaFiles: Set<string> = new Set()
   /** All files that `walk` has passed. */
   readonly passedFiles: Set<string> = new Set()
+  /** The patterns of `exclude` that have matched nothing so far. */
+  readonly unusedPatterns: Set<string>
   readonly #mayBeSchema: RepositoryOptions['mayBeSchema']
   /** The paths as the user wrote them, by their real paths. */
   readonly #names: Map<string, string>
@@ -64,6 +66,7 @@ export class Repository {
     const folders = [...this.#names.keys()].map((path) => (isFolder(path) ? path : dirname(path)))
     this.roots = [...new Set(folders.map(rootOf))]
     this.#exclude = exclude.map((pattern) => join(pattern, '.'))
+    this.unusedPatterns = new Set(this.#exclude)
     this.tell = tell
     this.#mayBeSchema = mayBeSchema
   }
@@ -100,9 +103,11 @@ export class Repository {
   isExcluded(path: string): boolean {
     if (this.#exclude.length === 0) return false
     const names = [relative('.', path), relative(this.#anchorOf(path)?.[0] ?? '.', path), path]
-    return this.#exclude.some((pattern) =>
+    const matching = this.#exclude.filter((pattern) =>
       names.some((name) => matchesGlob(name, pattern) || matchesGlob(name, `${pattern}/**`)),
     )
+    for (const pattern of matching) this.unusedPatterns.delete(pattern)
+    return matching.length > 0
   }
 
   hasOutwardLink(folder: string): boolean {

@@ -41,6 +41,8 @@ export interface ReadOptions extends RepositoryOptions, Interests, ChartOptions 
 }
 
 export interface Contents {
+  /** The patterns of `exclude` that have matched nothing. */
+  readonly unusedPatterns: ReadonlySet<string>
   readonly sources: readonly Source[]
   readonly releases: readonly Release[]
   readonly leftOut: readonly LeftOut[]
@@ -136,7 +138,8 @@ class Reader {
         isNamed: this.#namedSchemas.includes(file),
       }))
     const { sources, unread } = follower
-    return { sources, releases, leftOut: repository.leftOut, schemas, unread }
+    const { leftOut, unusedPatterns } = repository
+    return { sources, releases, leftOut, schemas, unread, unusedPatterns }
   }
 
   /** A folder without objects is a mistake, such as a chart whose output went elsewhere. */
