@@ -65,6 +65,8 @@ test('only slow answers of a server at its whole CPU limit fail a rate before th
     carry(...args).catch(({ name }: Error) => name)
   const host = { of: 'host', fromNs: 0, untilNs: 40e9 } as const
   expect(await errorOf(900, 1500, [], 0.149)).toBe('AvailabilityError')
+  const briefly = { ...host, fromNs: 30e9, untilNs: 32e9 }
+  expect(await errorOf(900, 1500, [briefly], 0.149)).toBe('AvailabilityError')
   expect([
     await errorOf(900, 1500, [], 0.1),
     await errorOf(900, 1500, [host], 0.149),

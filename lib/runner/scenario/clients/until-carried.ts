@@ -147,11 +147,6 @@ function notCarried(clients: RunningClients, offered: number, seen: Seen): Error
     served.length === 0
       ? ''
       : `, and ${rateOf(promptIn(seen), 1)} within a second, where 99 % must be. The median latency was ${formatDuration(latencyMs(served, 0.5))}`
-  const bottleneck = served.length > 0 && bottleneckIn(clients.loadFacts.busy, seen)
-  if (bottleneck)
-    return new InconclusiveError(
-      `The clients got answers to ${figures}${details}. That was while ${bottleneckText(bottleneck)}`,
-    )
   const sentences = [
     `The database served ${figures}${details}.`,
     ...serverSentences(serversOf(clients, seen)),
@@ -165,6 +160,11 @@ function notCarried(clients: RunningClients, offered: number, seen: Seen): Error
       },
     )
   }
+  const bottleneck = served.length > 0 && bottleneckIn(clients.loadFacts.busy, seen)
+  if (bottleneck)
+    return new InconclusiveError(
+      `The clients got answers to ${figures}${details}. That was while ${bottleneckText(bottleneck)}`,
+    )
   return new InconclusiveError(sentences.join(' '), {
     hint:
       served.length === 0
