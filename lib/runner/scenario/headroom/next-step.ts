@@ -54,8 +54,7 @@ function nextProbe(steps: readonly Step[], { highestPerSecond }: SearchBounds): 
     const higher = rounded(good.ratePerSecond * Math.max(GROWTH.least, steepest), Math.ceil)
     return good.ratePerSecond < highestPerSecond ? Math.min(highestPerSecond, higher) : undefined
   }
-  if (good.ratePerSecond < closeBelow(closeBelow(bad.ratePerSecond)))
-    return rounded(Math.sqrt(good.ratePerSecond * bad.ratePerSecond))
+  if (good.ratePerSecond < closeBelow(closeBelow(bad.ratePerSecond))) return between(good, bad)
   // One pause can spoil a short step, and a server gets faster as it warms up. So a search repeats its first bad rate.
   const isFirstBad = bad === steps.find(({ verdict }) => verdict !== 'true')
   return isFirstBad && good === proven ? bad.ratePerSecond : undefined
@@ -76,7 +75,14 @@ function nextConfirmation(
   const close = closeBelow(bad.ratePerSecond)
   // After a failed confirmation, the short steps below it have been too hopeful as well.
   const hopedFor = Math.max(closeBelow(close), bad.isConfirmation ? 0 : good.ratePerSecond)
-  return hopedFor > proven.ratePerSecond ? hopedFor : close
+  if (hopedFor <= proven.ratePerSecond) return close
+  // A server that misses two has become slower. Small steps down would use up the time, and confirm nothing.
+  const missed = steps.filter(({ isConfirmation, verdict }) => isConfirmation && verdict !== 'true')
+  return missed.length < 2 ? hopedFor : Math.min(hopedFor, between(proven, bad))
+}
+
+function between(good: Step, bad: Step): number {
+  return rounded(Math.sqrt(good.ratePerSecond * bad.ratePerSecond))
 }
 
 /** The lowest rate that would end the search if it were confirmed. */

@@ -58,6 +58,14 @@ test('a server that warms up, and carries more in a short step, still gets its f
   expect(found.brokeAtPerSecond).toBeLessThanOrEqual(1.1 * found.carriedPerSecond!)
 })
 
+test.for([200, 350, 500])('a server that an overload slows to %i gets a figure', async (later) => {
+  let wasOverloaded = false
+  const capacity = ({ rate }: Second) => ((wasOverloaded ||= rate > 1400) ? later : 1400)
+  const { carriedPerSecond } = await searchOn({ capacity }, { statedRate: 60 })
+  expect(carriedPerSecond).toBeGreaterThan(later / 2)
+  expect(carriedPerSecond).toBeLessThanOrEqual(later)
+})
+
 test('an outage early in the confirmation spoils it', async () => {
   const isDown = ({ rate, since }: Second) => rate > 400 && since >= 22 && since < 24
   const found = await searchOn({ capacity: (second) => (isDown(second) ? 0 : 430) })
