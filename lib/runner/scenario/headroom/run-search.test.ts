@@ -60,7 +60,10 @@ test('a server that warms up, and carries more in a short step, still gets its f
 
 test.for([200, 350, 500])('a server that an overload slows to %i gets a figure', async (later) => {
   let wasOverloaded = false
-  const capacity = ({ rate }: Second) => ((wasOverloaded ||= rate > 1400) ? later : 1400)
+  const capacity = ({ rate }: Second) => {
+    wasOverloaded ||= rate > 1400
+    return wasOverloaded ? later : 1400
+  }
   const { carriedPerSecond } = await searchOn({ capacity }, { statedRate: 60 })
   expect(carriedPerSecond).toBeGreaterThan(later / 2)
   expect(carriedPerSecond).toBeLessThanOrEqual(later)
