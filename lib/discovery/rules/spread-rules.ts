@@ -1,4 +1,5 @@
 /** Rules about where the scheduler may put a database's pods, wherever they are now. */
+import { REGION_LABEL, ZONE_LABEL } from '../../cluster/kube/volume-affinity.ts'
 import { zonesOf } from '../../base/model/topology.ts'
 import { firstFew } from '../../base/std/list-of.ts'
 import { claimsOf } from '../../cluster/kube/pod-state.ts'
@@ -110,8 +111,6 @@ function looseGroups(
   return loose.length > 0 && isEachSpread() ? [] : loose
 }
 
-const TOPOLOGY_LABEL = /\/(zone|region)$/
-
 function whyLoose(subject: Subject): string {
   const { name, parts, members, around } = subject
   const neighbours = neighboursOf(parts, around)
@@ -129,7 +128,10 @@ function whyLoose(subject: Subject): string {
   const misspelt = members
     .flatMap(({ template }) => template.spec?.topologySpreadConstraints ?? [])
     .map(({ topologyKey }) => topologyKey)
-    .find((key) => key.startsWith('topology.kubernetes.io/') && !TOPOLOGY_LABEL.test(key))
+    .find(
+      (key) =>
+        key.startsWith('topology.kubernetes.io/') && key !== ZONE_LABEL && key !== REGION_LABEL,
+    )
   const why = isEmpty
     ? ', because a spread constraint with an empty selector counts no pods'
     : misspelt

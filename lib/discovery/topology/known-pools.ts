@@ -100,16 +100,14 @@ export function poolsOf(pod: V1Pod, pools: readonly KnownPool[]): KnownPool[][] 
 
 /** Whether a pod asks for nodes with a label that only some pools give them. */
 export function selectsNodes(pod: V1Pod): boolean {
-  return requiredOf(pod, choosesNodes).every((term) =>
-    term.some(({ operator }) => operator === 'In' || operator === 'Exists'),
-  )
+  return requiredOf(pod, choosesNodes).every((term) => term.some(demandsLabel))
 }
 
 /** The labels of pools that a pod asks for, for a message. */
 export function selectionOf(pod: V1Pod): string {
   const labels = requiredOf(pod, choosesNodes)
     .flat()
-    .filter(({ operator }) => operator === 'In' || operator === 'Exists')
+    .filter(demandsLabel)
     .map(({ key, values }) => (values ? `${key}=${values.join(' or ')}` : key))
   return [...new Set(labels)].join(', ')
 }
@@ -134,6 +132,10 @@ export function narrowPoolsOf(pod: V1Pod, pools: readonly KnownPool[]): KnownPoo
     const most = some.reduce((sum, { mostZones = Infinity }) => sum + mostZones, 0)
     return Math.min(countNamed(some), most) < applied ? some : []
   })
+}
+
+function demandsLabel({ operator }: V1NodeSelectorRequirement): boolean {
+  return operator === 'In' || operator === 'Exists'
 }
 
 function choosesNodes(key: string): boolean {
