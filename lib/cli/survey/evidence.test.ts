@@ -40,6 +40,8 @@ test.for([
   ['a.sh', 'kubectl exec ring-2 -- nodetool decommission', UNREAD],
   ['a.sh', 'kubectl -n shop exec ring-0 -- nodetool snapshot', CLEAR],
   ['a.sh', 'kubectl exec ring-0 -- etcdctl snapshot restore a.db', UNREAD],
+  ['a.sh', 'kubectl exec ring-0 -- ./restore.sh snapshot', UNREAD],
+  ['a.sh', 'kubectl exec ring-0 -- etcdctl snapshot --debug restore a.db', UNREAD],
   ['a.sh', 'kubectl scale sts ring --replicas=2 -n log', UNREAD],
   ['a.sh', 'kubectl kustomize ./k8s | sed s/3/2/ | kubectl apply -f -', UNREAD],
   ['cluster.yaml.j2', 'nodeGroups:\n  - name: {{ name }}', UNREAD],

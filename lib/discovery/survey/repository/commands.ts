@@ -6,7 +6,7 @@ const LEAD =
   /^(\$\w+ = |\W|[\w-]+: |(if|then|else|do|while|until|sudo|npx|sh|export)\s|\w+=("?$|\S+ +(?=\w)))*/
 /** These read, check or print something, or apply manifests as they are. */
 const HARMLESS_PROGRAMS = [
-  /^(kubectl|oc)\W?( +-\S+( +[^-\s]\S*)?)* +(apply|create +(-|secret|namespace)|get|describe|logs|wait|rollout|port-forward|delete|diff|top|kustomize|exec .* (status|ping|snapshot(?! +restore))\b)/i,
+  /^(kubectl|oc)\W?( +-\S+( +[^-\s]\S*)?)* +(apply|create +(-|secret|namespace)|get|describe|logs|wait|rollout|port-forward|delete|diff|top|kustomize|exec (?!.*restore).* (status|ping|snapshot)\b)/i,
   /^(helm\W? +\w|kustomize +build|docker +(build|push|pull|tag|run|compose)|git +(add|commit)|aws +\S+ +(describe|list)|eksctl +create +\w+ +(-f|--config-file))/i,
   /^(zonefall|kubeconform|\w+lint|envsubst|echo|printf|Write-Host|die|log|info|warn|cat|grep|rg|head|tail|sort|cut|tr|wc|base64)(\s|\W*$)/,
 ]
