@@ -22,6 +22,7 @@ export const CASSANDRA_CLIENTS: readonly Client[] = [
   {
     program: /^nodetool$/,
     options: /^(-(h|p|u|pw|pwf)|--(host|port|username|password(-file)?))$/,
+    asks: /^(status\w*|info|ring|version|describe\w+|\w+stats|(clear|list)?snapshots?)\b/,
     // A restart turns these on again.
     understands: ({ text, role }) =>
       HARMLESS_COMMAND.test(text) || (role === 'preStop' && text.startsWith('disable')),

@@ -34,6 +34,7 @@ export const MYSQL_CLIENTS: readonly Client[] = [
   {
     program: /^(mysql|mariadb)-?admin$/,
     options: /^(-[hPuS]|--(host|port|user|socket))$/,
+    asks: /^(ping|status|version)\W*$/,
     understands: ({ text }) =>
       /^((ping|(extended-)?status|version|variables|shutdown|flush-\w+)( |$))*$|^(password|create) /.test(
         text,

@@ -16,6 +16,7 @@ export const POSTGRESQL_CLIENTS: readonly Client[] = [
   {
     program: /^patronictl$/,
     options: /^(-[cd]|--config-file)$/,
+    asks: /^(list|topology|history|show-config|version)\b/,
     understands: ({ text, role }) =>
       /^(list|topology|history|show-config|version|reload)\b/.test(text) ||
       (role === 'preStop' && /^(switchover|failover)\b/.test(text)),

@@ -9,6 +9,7 @@ export const VALKEY_CLIENTS: readonly Client[] = [
   {
     program: /^(redis|valkey)-cli$/,
     options: /^(-[hpasnut]|--(user|pass|cacert|cert|key|sni))$/,
+    asks: /^(PING|INFO|ROLE|(BG|LAST)?SAVE|CLUSTER (INFO|NODES))\b/i,
     // The rules read the settings that the scripts of the servers' own pods mention.
     understands: ({ text }, { setsUpServer }) =>
       HARMLESS.test(text) ||

@@ -22,6 +22,8 @@ export interface Client {
   readonly options?: RegExp
   /** Whether a request can't change what the loss of a zone does, or the rules take it into account. */
   readonly understands: (request: Request & { readonly text: string }, place: Place) => boolean
+  /** Matches the requests that only ask or back up, so that any script may send them. */
+  readonly asks?: RegExp
   /** Matches the libraries with which a script in another language talks to the servers. */
   readonly libraries?: RegExp
   /** Matches the requests that take a server out of its cluster for good. */
@@ -101,9 +103,7 @@ function requestsIn(command: ShellCommand, role: ScriptRole, around: Around): Re
       .flatMap((inner) => requestsIn(inner, program === 'trap' ? 'preStop' : role, around))
       .filter(({ text }) => isLauncher(command) || text)
   }
-  const operands = args.filter(
-    (word, at) => !word.startsWith('-') && !client.options?.test(args[at - 1] ?? ''),
-  )
+  const operands = operandsOf(args, client)
   const said = client.language
     ? inputOf(command, client.language, around).flatMap((one) => statementsIn(one, client))
     : withValues({ text: operands.join(' '), when: [] }, command.variables)
@@ -113,6 +113,11 @@ function requestsIn(command: ShellCommand, role: ScriptRole, around: Around): Re
     const label = mayBeValue ? program : `${program} ${firstWordOf(text)}`.trim()
     return { text, client, label, role, isReached, when: [command.when, ...when] }
   })
+}
+
+/** The arguments that are no options. */
+export function operandsOf(args: readonly string[], { options }: Client): string[] {
+  return args.filter((word, at) => !word.startsWith('-') && !options?.test(args[at - 1] ?? ''))
 }
 
 function isLauncher({ program, args }: ShellCommand): boolean {

@@ -1,18 +1,20 @@
 /** Scripts and configurations as lines of text. It lists what is harmless, so that anything unknown raises a doubt. */
-import { resolve } from 'node:path'
+import { basename, resolve } from 'node:path'
+import { type Client, operandsOf } from '../../server-config/requests.ts'
 
 /** What may stand before a program: a key of a pipeline, a keyword of the shell, or a variable. */
 const LEAD =
   /^(\$\w+ = |\W|[\w-]+: |(if|then|else|do|while|until|sudo|npx|sh|export)\s|\w+=("?$|\S+ +(?=\w)))*/
 /** These read, check or print something, or apply manifests as they are. */
 const HARMLESS_PROGRAMS = [
-  /^(kubectl|oc)\W?( +-\S+( +[^-\s]\S*)?)* +(apply|create +(-|secret|namespace)|get|describe|logs|wait|rollout|port-forward|delete|diff|top|kustomize|exec (?!.*restore).* (status|ping|snapshot)\b)/i,
+  /^(kubectl|oc)\W?( +-\S+( +[^-\s]\S*)?)* +(apply|create +(-|secret|namespace)|get|describe|logs|wait|rollout|port-forward|delete|diff|top|kustomize)/i,
   /^(helm\W? +\w|kustomize +build|docker +(build|push|pull|tag|run|compose)|git +(add|commit)|aws +\S+ +(describe|list)|eksctl +create +\w+ +(-f|--config-file))/i,
   /^(zonefall|kubeconform|\w+lint|envsubst|echo|printf|Write-Host|die|log|info|warn|cat|grep|rg|head|tail|sort|cut|tr|wc|base64)(\s|\W*$)/,
 ]
 /** A title, a key without a value, a client's setting, or a manifest in a list of files. */
 const HARMLESS_LINE =
   /^\W*(name: *\S+ +\S|(?!\w*node)[\w-]+:$|(export +)?[\w.-]*(description|hosts?|hostname|user|username|password|driver|image|engine)\W*[:=] *\S+$|([\w-]+: *)?[\w./*'"-]+\.ya?ml\W*$)/i
+const EXEC = /^(?:kubectl|oc)\b.*? exec .*? -- +(\S+)(.*)/
 const REDIRECTION = /> *(?!\/dev\/null|\$null)[\w$"'./]/
 
 /** The commands of a script, or the lines of another file. */
@@ -26,13 +28,25 @@ export function commandsIn(text: string): string[] {
     .filter(Boolean)
 }
 
-/** Whether it leaves the servers as their manifests describe them. The values that helm gets are another matter. */
-export function isHarmless(command: string): boolean {
+/**
+ * Whether it leaves the servers as their manifests describe them. The values that helm gets are another matter.
+ *
+ * @param clients those that it may run in a server's pod
+ */
+export function isHarmless(command: string, clients: readonly Client[] = []): boolean {
   if (HARMLESS_LINE.test(command)) return true
   const programs = command.split(/\||\$\(|`/).map((stage) => stage.replace(LEAD, ''))
   const isKnown = (program: string): boolean =>
-    program === '' ? programs.length > 1 : HARMLESS_PROGRAMS.some((one) => one.test(program))
+    program === ''
+      ? programs.length > 1
+      : HARMLESS_PROGRAMS.some((one) => one.test(program)) || onlyAsks(program, clients)
   return !REDIRECTION.test(command) && programs.every(isKnown)
+}
+
+function onlyAsks(command: string, clients: readonly Client[]): boolean {
+  const [, path = '', args = ''] = EXEC.exec(command) ?? []
+  const client = clients.find(({ program }) => program.test(basename(path)))
+  return client?.asks?.test(operandsOf(args.trim().split(/\s+/), client).join(' ')) === true
 }
 
 /** Whether helm installs a chart here, and doesn't only check it. */

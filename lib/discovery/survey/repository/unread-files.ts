@@ -137,7 +137,8 @@ export class UnreadFiles {
       if (system?.schema?.keyword.test(command) && this.#isLanguage(file)) return true
       // A schema's statements were read from its script.
       if (read.has(file) && wordsIn(command).some(isClient)) return false
-      return named.test(command) || namesPath(command)
+      if (!named.test(command) && !namesPath(command)) return false
+      return installsChart(command) || !isHarmless(command, system?.clients)
     }
     return [
       ...[...this.#commands].flatMap(([file, commands]) => {
