@@ -6,9 +6,11 @@ import { goalsEvidence } from '../goals.ts'
 import { judgeGoals } from '../scenario/goals.ts'
 import { FAULT } from '../testing/goal-cases.ts'
 import { type Fate, S, scenarioLoad } from '../testing/made-up-load.ts'
+import { FAILED, seconds, writesIn } from '../testing/small-load.ts'
 import { evaluateClients } from '../trial/evaluate-clients.ts'
 import { factsOf, type Given } from '../trial/testing/small-trial.ts'
 import { TrialHistory } from '../trial/trial-history.ts'
+import { headroomIn } from './goal.ts'
 import { asBackground, unlessOfBacklog, withoutSearches } from './leave-out.ts'
 
 const step = { servedPerSecond: 0, servers: [] }
@@ -130,4 +132,36 @@ test('a time to catch up that is missed after a search is unknown', () => {
     (searches) => unlessOfBacklog(missed, { searches }).verdict,
   )
   expect(verdicts).toEqual(['false', 'unknown'])
+})
+
+test('an outage that reaches into a search counts until a second after its last failure', () => {
+  const logged = writesIn('b', 20, [8, 12, FAILED])
+  const first = asBackground(logged, [seconds(10, 20)]).find(({ background }) => background)
+  expect(first?.dueNs).toBe(13 * S)
+})
+
+test('what was measured in a search is left out, and what reaches beyond it stays', () => {
+  const [inside, across, outside] = [seconds(12, 14), seconds(18, 22), seconds(30, 32)]
+  const spans = [inside, across, outside]
+  const facts = {
+    ...NO_LOAD_FACTS,
+    busy: spans.map((span) => ({ of: 'host' as const, ...span })),
+    servers: spans.map((span) => ({ pod: 'db-0', zone: 'b', ...span })),
+  }
+  expect(withoutSearches(facts, [seconds(10, 20)])).toMatchObject({
+    busy: [across, outside],
+    servers: [outside],
+  })
+})
+
+test('a backlog takes nothing from a time to catch up that is met', () => {
+  const met = { verdict: 'true', text: 'It was quick.', measures: [] } as const
+  const span = seconds(0, 1)
+  expect(unlessOfBacklog(met, { searches: [{ ...span, backlog: span }] })).toEqual(met)
+})
+
+test('a fault gets the result of its own search, and of no other', () => {
+  const searches = [seconds(5, 6), { ...seconds(10, 20), headroom }]
+  const found = [seconds(0, 30), seconds(30, 60)].map((span) => headroomIn({ searches }, span))
+  expect(found).toEqual([headroom, undefined])
 })

@@ -173,3 +173,28 @@ test.for([
   const found = await searchOn(carries(430), { goalPerSecond: Math.round(300 * factor) })
   expect(checkHeadroom(found, factor, '').verdict).toBe(verdict)
 })
+
+test('a search that cannot close its gap ends after ten minutes', async () => {
+  const capacity = ({ at }: Second) => (at < BEGIN + 300 ? 5000 : 100)
+  const found = await searchOn({ capacity }, { statedRate: 60 })
+  expect(found.seconds.length - BEGIN).toBeLessThanOrEqual(600)
+  expect(found.why).toContain('The search had used its 10')
+})
+
+test('a step during which the fault ends says nothing about two zones', async () => {
+  const { steps } = await searchOn({ ...carries(5000), faultEndsAt: BEGIN + 26 })
+  expect(steps.map(({ ratePerSecond }) => ratePerSecond)).toEqual([300])
+})
+
+test('old data after an overload is no recovery', async () => {
+  let isBehind = false
+  const isStale = ({ rate }: Second) => (isBehind ||= rate > 500)
+  const { why } = await searchOn({ ...carries(5000), isStale })
+  expect(why.split('did not carry the stated one again')).toHaveLength(2)
+})
+
+test('a server at its limit breaks a rate, however few connections the clients have', async () => {
+  const found = await searchOn({ ...carries(500), latencyMs: () => 11 }, { p99LimitMs: 5000 })
+  expect(found).toMatchObject({ brokeAtPerSecond: expect.any(Number), p99LimitMs: 5000 })
+  expect(found.carriedPerSecond).toBeGreaterThan(450)
+})
