@@ -3,7 +3,13 @@ import { applyObjects } from '../../cluster/manifests/apply.ts'
 import { orAbsent } from '../../cluster/kube/client/cluster.ts'
 import type { ManifestObject } from '../../cluster/manifests/manifest-object.ts'
 import { PreflightError } from '../../base/model/errors.ts'
-import { ALLOW_POLICY, DATABASE_ROLE, ROLE_LABEL, RUN_LABEL } from '../../base/model/run-label.ts'
+import {
+  ALLOW_POLICY,
+  DATABASE_ROLE,
+  ISOLATION_PROBE,
+  ROLE_LABEL,
+  RUN_LABEL,
+} from '../../base/model/run-label.ts'
 import { copiesOf } from '../preflight/secrets/find-secrets.ts'
 import { chosenOperator } from '../project/chosen-operators.ts'
 import { CONSENT } from '../../base/model/safety-rules.ts'
@@ -50,7 +56,7 @@ export async function needPullSecret(
   )
 }
 
-function allowPolicy(
+export function allowPolicy(
   runId: string,
   namespace: string,
   hasOperator: boolean,
@@ -60,10 +66,10 @@ function allowPolicy(
     kind: 'NetworkPolicy',
     metadata: { name: ALLOW_POLICY, namespace, labels: { [RUN_LABEL]: runId } },
     spec: {
-      // This policy would add to the database pods' rights, and they have a stricter one.
+      // This policy would add to the database pods' rights, and they have a stricter one. So does the probe that stands for them.
       podSelector: {
         matchExpressions: [
-          { key: ROLE_LABEL, operator: 'NotIn', values: [DATABASE_ROLE] },
+          { key: ROLE_LABEL, operator: 'NotIn', values: [DATABASE_ROLE, ISOLATION_PROBE] },
           ...(hasOperator ? [{ key: RUN_LABEL, operator: 'Exists' }] : []),
         ],
       },

@@ -11,6 +11,7 @@ import { NODE_IMAGE } from '../../cluster/manifests/root-pod.ts'
 import { labTarget } from '../../cluster/targets/lab.ts'
 import type { StartedTarget } from '../../cluster/targets/target.ts'
 import { Journal } from '../run/journal.ts'
+import { allowPolicy } from './prepare-namespace.ts'
 import { proveIsolation } from './prove-isolation.ts'
 import { Timeline } from '../run/timeline.ts'
 
@@ -105,6 +106,12 @@ test('tells whether NetworkPolicies keep pods apart, and leaves nothing', async 
 
   await cluster.networking.createNamespacedNetworkPolicy({
     namespace: 'default',
+    body: allowPolicy(run.id, 'default', false),
+  })
+  expect(await proveIsolation(run)).toBe(true)
+
+  await cluster.networking.createNamespacedNetworkPolicy({
+    namespace: 'default',
     body: { metadata: { name: 'closed' }, spec: { podSelector: {}, policyTypes: ['Egress'] } },
   })
   expect(await proveIsolation(run)).toBe(true)
@@ -123,6 +130,10 @@ test('tells whether NetworkPolicies keep pods apart, and leaves nothing', async 
   const { items: pods } = await cluster.core.listNamespacedPod({ namespace })
   const { items: policies } = await cluster.networking.listNamespacedNetworkPolicy({ namespace })
   expect(pods).toEqual([])
-  expect(policies.map(({ metadata }) => metadata?.name)).toEqual(['closed', 'open'])
+  expect(policies.map(({ metadata }) => metadata?.name)).toEqual([
+    'closed',
+    'open',
+    'zonefall-allow',
+  ])
   expect(run.journal.pending()).toEqual([])
 })
