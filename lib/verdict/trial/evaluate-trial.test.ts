@@ -4,7 +4,6 @@ import { record as operation } from '../checkers/testing/records.ts'
 import type { CatchUp } from '../../base/model/catch-up.ts'
 import type { FilledRows } from '../../base/model/fill.ts'
 import { NO_RECORD, type OperationRecord } from '../../base/model/operation.ts'
-import { NO_LOAD_FACTS } from '../../base/model/rate.ts'
 import type { Risk } from '../../base/model/risk.ts'
 import { runTrial, type TrialWorld } from '../../runner/scenario/zone-test/run-trial.ts'
 import {
@@ -198,59 +197,6 @@ test.for<[string, Partial<FilledRows>, boolean | null, string[]]>([
   const filled = { count: 1024, checked: 1024, lost: 0, ...given }
   const plan = { ...PLAN, rpoMs: 3_600_000 }
   expect(rowOf({ ...GOOD, plan, filled })).toMatchObject({ survived, problemKinds })
-})
-
-test.for([
-  [2, true, []],
-  [2.1, null, ['headroom-unknown']],
-  [3, false, ['too-little-headroom']],
-] as const)('a goal of %f, if 2 times the rate is carried and 2.2 not', ([goal, ...wanted]) => {
-  const step = { servedPerSecond: 0, servers: [], isConfirmation: true } as const
-  const steps = [
-    { ...step, ratePerSecond: 200, verdict: 'true' },
-    { ...step, ratePerSecond: 220, verdict: 'false' },
-  ] as const
-  const headroom = { lostZones: ['a'], statedRate: 100, carriedPerSecond: 200, why: '', steps }
-  const load = { ...NO_LOAD_FACTS, searches: [{ fromNs: 0, untilNs: 0, headroom }] }
-  const clients = { ...GOOD.clients, load }
-  const row = rowOf({ ...GOOD, plan: { ...PLAN, headroom: goal }, clients })
-  expect([row.survived, row.problemKinds]).toEqual(wanted)
-  if (!row.survived) expect(row.problems[0]).toContain('carries at least 200')
-})
-
-test('a trial whose return is known from another has no time to catch up of its own', () => {
-  const catchUp = { state: 'falling-behind', pod: 'db-0', ms: 1 } as const
-  const row = rowOf({ ...withCourse({ catchUp }), plan: { ...PLAN, isReturnKnown: true } })
-  expect([row.survived, row.isReturnKnown, row.catchUp]).toEqual([true, true, undefined])
-  expect(rowOf(GOOD)).not.toHaveProperty('catchUp')
-})
-
-test.for([
-  [['db-0'], 'unknown'],
-  [[], 'true'],
-] as const)('a goal for a return of %j that nobody saw is %s', ([pods, verdict]) => {
-  const plan = { ...PLAN, catchUp: { goalMs: 1000 } }
-  const { goals } = evaluateTrial({ ...GOOD, plan, hit: { pods } })
-  expect(goals.catchUpMs).toMatchObject([{ verdict }])
-})
-
-test('a probe that kills a server during the backlog of a search makes a trial unknown', () => {
-  const probeKill = { id: 'probe-kills-recovery', reason: '', fix: '' }
-  const span = { fromNs: 0, untilNs: 0 }
-  const load = { ...NO_LOAD_FACTS, searches: [{ ...span, backlog: span }] }
-  const row = rowOf({ ...withCourse({ probeKill }), clients: { ...GOOD.clients, load } })
-  expect([row.survived, row.problemKinds]).toEqual([null, ['still-behind']])
-})
-
-test('the goal rto lists the figures of the database and those of the application', () => {
-  const application = {
-    requests: { url: 'http://shop', read: 'GET /' },
-    pods: [],
-    operations: GOOD.clients.operations,
-  }
-  const [alone, both] = [GOOD, { ...GOOD, application }].map((one) => evaluateTrial(one).goals)
-  expect(alone?.rtoMs.length).toBeGreaterThan(0)
-  expect(both?.rtoMs.length).toBeGreaterThan(alone!.rtoMs.length)
 })
 
 test('a record is plain data', () => {

@@ -1,0 +1,77 @@
+import { expect, test } from 'vitest'
+import { NO_LOAD_FACTS } from '../../base/model/rate.ts'
+import { runTrial } from '../../runner/scenario/zone-test/run-trial.ts'
+import { modelWorld, recordOf } from '../../runner/scenario/zone-test/testing/model-world.ts'
+import { evaluateTrial } from './evaluate-trial.ts'
+import type { TrialPlan, TrialRecord } from './record.ts'
+
+const PLAN: TrialPlan = {
+  zone: 'a',
+  others: ['b', 'c'],
+  fault: 'zone-outage',
+  hasOneWriter: true,
+  hasPrimary: true,
+  limitMs: 30_000,
+  rpoMs: 0,
+  holdMs: 0,
+}
+const world = modelWorld({}, true)
+const GOOD = recordOf(world, PLAN, await runTrial(world, PLAN))
+const rowOf = (record: TrialRecord) => evaluateTrial(record).test.trial
+const withCourse = (course: Partial<TrialRecord['course']>) => ({
+  ...GOOD,
+  course: { ...GOOD.course, ...course },
+})
+
+test.for([
+  [2, true, []],
+  [2.1, null, ['headroom-unknown']],
+  [3, false, ['too-little-headroom']],
+] as const)('a goal of %f, if 2 times the rate is carried and 2.2 not', ([goal, ...wanted]) => {
+  const step = { servedPerSecond: 0, servers: [], isConfirmation: true } as const
+  const steps = [
+    { ...step, ratePerSecond: 200, verdict: 'true' },
+    { ...step, ratePerSecond: 220, verdict: 'false' },
+  ] as const
+  const headroom = { lostZones: ['a'], statedRate: 100, carriedPerSecond: 200, why: '', steps }
+  const load = { ...NO_LOAD_FACTS, searches: [{ fromNs: 0, untilNs: 0, headroom }] }
+  const clients = { ...GOOD.clients, load }
+  const row = rowOf({ ...GOOD, plan: { ...PLAN, headroom: goal }, clients })
+  expect([row.survived, row.problemKinds]).toEqual(wanted)
+  expect(row.problems).toEqual(wanted[1].map(() => expect.stringContaining('carries at least 200')))
+})
+
+test('a trial whose return is known from another has no time to catch up of its own', () => {
+  const catchUp = { state: 'falling-behind', pod: 'db-0', ms: 1 } as const
+  const row = rowOf({ ...withCourse({ catchUp }), plan: { ...PLAN, isReturnKnown: true } })
+  expect([row.survived, row.isReturnKnown, row.catchUp]).toEqual([true, true, undefined])
+  expect(rowOf(GOOD)).not.toHaveProperty('catchUp')
+})
+
+test.for([
+  [['db-0'], 'unknown'],
+  [[], 'true'],
+] as const)('a goal for a return of %j that nobody saw is %s', ([pods, verdict]) => {
+  const plan = { ...PLAN, catchUp: { goalMs: 1000 } }
+  const { goals } = evaluateTrial({ ...GOOD, plan, hit: { pods } })
+  expect(goals.catchUpMs).toMatchObject([{ verdict }])
+})
+
+test('a probe that kills a server during the backlog of a search makes a trial unknown', () => {
+  const probeKill = { id: 'probe-kills-recovery', reason: '', fix: '' }
+  const span = { fromNs: 0, untilNs: 0 }
+  const load = { ...NO_LOAD_FACTS, searches: [{ ...span, backlog: span }] }
+  const row = rowOf({ ...withCourse({ probeKill }), clients: { ...GOOD.clients, load } })
+  expect([row.survived, row.problemKinds]).toEqual([null, ['still-behind']])
+})
+
+test('the goal rto lists the figures of the database and those of the application', () => {
+  const application = {
+    requests: { url: 'http://shop', read: 'GET /' },
+    pods: [],
+    operations: GOOD.clients.operations,
+  }
+  const [alone, both] = [GOOD, { ...GOOD, application }].map((one) => evaluateTrial(one).goals)
+  expect(alone?.rtoMs.length).toBeGreaterThan(0)
+  expect(both?.rtoMs.length).toBeGreaterThan(alone!.rtoMs.length)
+})
