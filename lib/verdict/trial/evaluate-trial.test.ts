@@ -14,17 +14,8 @@ import {
 import { untriedRisks } from '../run/untried-risks.ts'
 import { evaluateTrial } from './evaluate-trial.ts'
 import type { TrialPlan, TrialRecord } from './record.ts'
+import { GOOD, PLAN, rowOf, withCourse } from './testing/good-trial.ts'
 
-const PLAN: TrialPlan = {
-  zone: 'a',
-  others: ['b', 'c'],
-  fault: 'zone-outage',
-  hasOneWriter: true,
-  hasPrimary: true,
-  limitMs: 30_000,
-  rpoMs: 0,
-  holdMs: 0,
-}
 const RISK: Risk = {
   id: 'majority-in-one-zone',
   severity: 'high',
@@ -42,12 +33,6 @@ async function recorded(
   const world = modelWorld(model, true)
   return recordOf(world, plan, await runTrial({ ...world, ...more(world) }, plan))
 }
-const GOOD = await recorded()
-const rowOf = (record: TrialRecord) => evaluateTrial(record).test.trial
-const withCourse = (course: Partial<TrialRecord['course']>) => ({
-  ...GOOD,
-  course: { ...GOOD.course, ...course },
-})
 const uncleared = (record: TrialRecord) =>
   untriedRisks([evaluateTrial(record).test], 'a').map(({ id }) => id)
 

@@ -1,27 +1,7 @@
 import { expect, test } from 'vitest'
 import { NO_LOAD_FACTS } from '../../base/model/rate.ts'
-import { runTrial } from '../../runner/scenario/zone-test/run-trial.ts'
-import { modelWorld, recordOf } from '../../runner/scenario/zone-test/testing/model-world.ts'
 import { evaluateTrial } from './evaluate-trial.ts'
-import type { TrialPlan, TrialRecord } from './record.ts'
-
-const PLAN: TrialPlan = {
-  zone: 'a',
-  others: ['b', 'c'],
-  fault: 'zone-outage',
-  hasOneWriter: true,
-  hasPrimary: true,
-  limitMs: 30_000,
-  rpoMs: 0,
-  holdMs: 0,
-}
-const world = modelWorld({}, true)
-const GOOD = recordOf(world, PLAN, await runTrial(world, PLAN))
-const rowOf = (record: TrialRecord) => evaluateTrial(record).test.trial
-const withCourse = (course: Partial<TrialRecord['course']>) => ({
-  ...GOOD,
-  course: { ...GOOD.course, ...course },
-})
+import { GOOD, PLAN, rowOf, withCourse } from './testing/good-trial.ts'
 
 test.for([
   [2, true, []],
