@@ -45,13 +45,13 @@ test('a probe that kills a server during the backlog of a search makes a trial u
   expect([row.survived, row.problemKinds]).toEqual([null, ['still-behind']])
 })
 
-test('the goal rto lists the figures of the database and those of the application', () => {
+test.for(['rtoMs', 'rpoMs'] as const)('the goal %s has figures of the application too', (goal) => {
   const application = {
-    requests: { url: 'http://shop', read: 'GET /' },
+    requests: { url: 'http://shop', read: 'GET /', write: 'PUT /' },
     pods: [],
     operations: GOOD.clients.operations,
   }
   const [alone, both] = [GOOD, { ...GOOD, application }].map((one) => evaluateTrial(one).goals)
-  expect(alone?.rtoMs.length).toBeGreaterThan(0)
-  expect(both?.rtoMs.length).toBeGreaterThan(alone!.rtoMs.length)
+  expect(alone?.[goal].length).toBeGreaterThan(0)
+  expect(both?.[goal].length).toBeGreaterThan(alone![goal].length)
 })

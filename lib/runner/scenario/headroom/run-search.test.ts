@@ -198,3 +198,11 @@ test('a server at its limit breaks a rate, however few connections the clients h
   expect(found).toMatchObject({ brokeAtPerSecond: expect.any(Number), p99LimitMs: 5000 })
   expect(found.carriedPerSecond).toBeGreaterThan(450)
 })
+
+test('the stated rate is not proven if service was unsteady when the search began', async () => {
+  const capacity = ({ at }: Second) => (at === BEGIN - 7 ? 294 : 5000)
+  const endNs = { value: (BEGIN + 15) * 1e9, why: 'Time is up.' }
+  const found = await searchOn({ capacity }, { endNs })
+  expect(found.why).toBe('The stated rate was not proven. Service was not steady.')
+  expect(found.carriedPerSecond).toBeUndefined()
+})
