@@ -59,6 +59,14 @@ test.for<[string, Partial<ScenarioRecord>, RegExp]>([
     { ...MISSED, trial: { survived: true } },
     /^pass/,
   ],
+  [
+    'a last check that fails after the heal',
+    {
+      evidence: [check('false')],
+      errors: { cleanUp: ended('fail', 'A row is gone.', { errorClass: 'DataLossError' }) },
+    },
+    /^fail cleanUp A row is gone/,
+  ],
   ['a goal that was not measured', UNMEASURED, /^unknown InconclusiveError The goal rto/],
   [
     'a skip',

@@ -30,9 +30,9 @@ export function judgeScenario(
   const proof = proofOf(record)
   const reasons: Reason[] = [
     ...(body ? [{ ...body, source: 'body' as const }] : []),
+    ...(cleanUp ? [{ ...cleanUp, source: 'cleanUp' as const }] : []),
     // A check stays refuted if the body has caught its error.
     ...(body && proof.outcome !== 'fail' ? [] : [proof]),
-    ...(cleanUp ? [{ ...cleanUp, source: 'cleanUp' as const }] : []),
     // What a skipped scenario has left unmeasured was not asked for.
     ...found
       .map(reasonOf)
