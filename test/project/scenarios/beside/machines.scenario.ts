@@ -1,3 +1,3 @@
 import { holdsItsDeployment } from '../../beside.ts'
 
-holdsItsDeployment(['power-cut'])
+holdsItsDeployment(['drain-node'])
