@@ -13,6 +13,11 @@ test.for<[string, (text: string) => Buffer]>([
   ['UTF-8 with a mark', (text) => Buffer.from(`\u{FEFF}${text}`)],
   ['UTF-16LE', marked],
   ['UTF-16BE', (text) => marked(text).swap16()],
+  [
+    'UTF-16LE with a Chinese comment',
+    (text) =>
+      marked(`${text}\n# 订单数据库在每个可用区都保存一份副本，请不要在生产环境中修改这个文件`),
+  ],
   ['Latin-1', (text) => Buffer.from(text, 'latin1')],
 ])('manifests and a schema in %s are read', async ([, save]) => {
   const manifests = ring().map((object) => stringify(object))
@@ -24,6 +29,8 @@ test.for<[string, Buffer]>([
   ['a.cql', Buffer.from(SCHEMA, 'utf16le')],
   ['a.sql', Buffer.from(SCHEMA, 'utf16le').swap16()],
   ['a.txt', Buffer.concat([Buffer.from('USE shop;\n'), Buffer.from(SCHEMA, 'utf16le')])],
+  ['b.cql', Buffer.concat([marked('USE shop;\n'), Buffer.from(SCHEMA)])],
+  ['c.cql', Buffer.concat([marked('USE shop;\n').swap16(), Buffer.from(`${SCHEMA}\n`)])],
 ])(
   'the schema %s is named if it cannot be decoded, and nothing is cleared',
   async ([name, bytes]) => {

@@ -5,6 +5,8 @@ import { decode } from '../../kube/yaml/read-yaml.ts'
 import { isGitCrypt } from '../read/encrypted.ts'
 
 const HEAD = Buffer.allocUnsafeSlow(MAX_FILE_BYTES + 1)
+/** UTF-16 would show these as Chinese letters. */
+const ASCII_WORDS = /[\s!-~]{32}/
 
 /**
  * The text of a file, as far as a manifest may go. It is cut if the file is larger, or encrypted.
@@ -22,10 +24,11 @@ export function readText(path: string, name: string = path): { text: string; isC
   }
 }
 
-/** @throws PreflightError for a zero, which no text has in its right encoding */
+/** @throws PreflightError for a zero, which no text has in its right encoding, and for UTF-8 behind UTF-16 */
 export function textOf(bytes: Buffer, name: string): string {
   const text = decode(bytes, name, () => undefined)
-  if (!text.includes('\0')) return text
+  const hidesAscii = bytes.includes(0) && ASCII_WORDS.test(bytes.toString('latin1'))
+  if (!text.includes('\0') && !hidesAscii) return text
   throw new PreflightError(`${name} is neither UTF-8, nor UTF-16 with a byte order mark.`, {
     hint: 'Save the file as UTF-8.',
   })

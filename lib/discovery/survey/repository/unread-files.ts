@@ -27,11 +27,14 @@ import type { Release } from './releases.ts'
 /** Languages that describe infrastructure. */
 const LANGUAGE = /\.(tf|tofu|tfvars|hcl|jsonnet|libsonnet|cue|dhall|pkl|bicep)(\.json)?$|^Tiltfile$/
 /** Code does so in a folder with such a file. */
-const CODE = /\.([cm]?[jt]s|py|go|cs|java)$/
+const CODE = /\.([cm]?[jt]s|py|go|cs|java|kts?|rb|rs)$/
 const PROJECT_OF_CODE = /^(Pulumi\.ya?ml|cdk8s\.yaml|cdk(tf)?\.json)$/
 /** Scripts, pipelines and settings. */
 const SCRIPT =
   /\.(ya?ml|sh|bash|ps1|mk|env|envrc|properties|toml|groovy|gotmpl)$|^\.env|^(make|just|jenkins)file$/i
+/** Other code is a script if it starts one of these programs, or calls a client of Kubernetes for a StatefulSet. */
+const DEPLOYS = /["'`(](helm|kubectl)["'` ]|[\w.]stateful_?set\w*\(/i
+const TEST_CODE = /^test_|[._](test|spec|scenario)\.|Tests?\./
 /** Most JSON is data. This has scripts, or the values of a chart. */
 const JSON_SCRIPT = /^package\.json$|values.*(?<!\.schema)\.json$/
 const CLOUDFORMATION_NODES = /AWS::EKS::(Cluster|Nodegroup)\b/
@@ -205,6 +208,7 @@ export class UnreadFiles {
       JSON_SCRIPT.test(basename(file)) ||
       TEMPLATE_FILE.test(file) ||
       this.#isLanguage(file) ||
+      (CODE.test(file) && !TEST_CODE.test(basename(file)) && DEPLOYS.test(this.textOf(file))) ||
       (!basename(file).includes('.') && this.textOf(file).startsWith('#!'))
     if (this.#scripts?.[0] !== passedFiles.size)
       this.#scripts = [passedFiles.size, [...passedFiles].filter(isScript).toSorted()]
