@@ -86,7 +86,7 @@ await timed(`receiving ${rate * SECONDS} operations, during a load of ${SECONDS}
 await timed('judging and reporting them', async () => {
   const records = await clients.stop()
   console.log(
-    `the clients' last reads take ${Math.round(clients.nowNs / 1e9 - SECONDS)} s on their clock`,
+    `the clients' last reads take ${Math.round(clients.nowNs / 1e9 - SECONDS)} s on their clock, of which zonefall only waits ${Math.round(clients.idleMs / 1000)} s`,
   )
   const { background } = clients.reads
   const load = clients.reads.loadFacts()

@@ -1,5 +1,7 @@
-import { expect, test } from 'vitest'
+import { expect, test, vi } from 'vitest'
 import type { OperationAnswer, PlannedOperation } from '../../../base/model/operation.ts'
+import { setNumberOf } from '../../../traffic/workloads/set.ts'
+import * as budgets from '../../../base/std/budgets.ts'
 import { checkDurability } from '../../../verdict/checkers/durability.ts'
 import { countOf } from '../../../verdict/judge/counting.ts'
 import { TrialHistory } from '../../../verdict/trial/trial-history.ts'
@@ -188,5 +190,58 @@ test.each([
     const { verdict, evidence } = checkDurability(records, { clockUncertaintyNs: 0, background })
     expect(verdict).toBe('false')
     expect(evidence.counts).toMatchObject({ acknowledged: written.length, lost: 1 })
+  },
+)
+
+/** With receipts, each block of 400 sets is a batch, and this load has three. */
+async function runBatches(isUnanswered: (set: number, tries: number) => boolean, lostFrom: number) {
+  const [sets, tries]: [Sets, Map<string, number>] = [new Map(), new Map()]
+  const read: number[] = []
+  const clients = new ModelClients(
+    { name: 'load', zones, rate: 2500 },
+    (one) => {
+      const { kind, key, value = '' } = one
+      if (kind === 'insert') {
+        sets.getOrInsert(key, []).push(value)
+        return { outcome: 'ok', receipt: value }
+      }
+      const ids = sets.get(key) ?? []
+      const set = setNumberOf(key)
+      if (isLastRead(one)) {
+        read.push(set)
+        tries.set(key, (tries.get(key) ?? 0) + 1)
+        if (isUnanswered(set, tries.get(key)!)) return { outcome: 'info' }
+      }
+      const missed = isLastRead(one) && set === lostFrom ? ids.slice(0, 1) : []
+      return { outcome: 'ok', found: ids.slice(missed.length).map((id) => ({ value: id })), missed }
+    },
+    true,
+  )
+  await clients.run(SECONDS)
+  const records = await clients.stop()
+  const { background } = clients.reads
+  const { verdict, evidence } = checkDurability(records, { clockUncertaintyNs: 0, background })
+  return { verdict, counts: evidence.counts, read, written: [...sets.values()].flat().length }
+}
+
+test.for([7, 807])(
+  'a loss in set %i is found if its reads are repeated after those of the next batch',
+  { timeout: 60_000 },
+  async (lossy) => {
+    const { verdict, counts, written } = await runBatches(
+      (set, tries) => set === lossy && tries <= zones.length,
+      lossy,
+    )
+    expect([verdict, counts.lost, counts.acknowledged]).toEqual(['false', 1, written])
+  },
+)
+
+test(
+  'after a batch without answers, the one that was under way is judged, and no other is read',
+  { timeout: 60_000 },
+  async () => {
+    using _short = vi.spyOn(budgets, 'budgetMs').mockReturnValue(0)
+    const { counts, read } = await runBatches((set) => set < 400, 407)
+    expect([counts.lost, Math.floor(read.reduce((a, b) => Math.max(a, b)) / 400)]).toEqual([1, 1])
   },
 )

@@ -18,7 +18,9 @@ export interface BackgroundResult extends BackgroundWrites {
 }
 
 export interface BackgroundReader
-  extends Omit<LastReader, 'records'>, Omit<SiftOptions, 'lastReadsNs'> {
+  extends Pick<LastReader, 'nowNs'>, Omit<SiftOptions, 'lastReadsNs'> {
+  /** Resolves when all of these operations have ended, and so has the work that it does meanwhile. */
+  send(schedules: readonly Schedule[], meanwhile?: () => Promise<void>): Promise<void>
   readonly fleet: Pick<AgentFleet, 'background' | 'podsPerZone' | 'startRunNs' | 'lendReceipts'>
   readonly reads: LaterReads
   /** Set for a team's load: those of the logged operations, and of earlier loads. */
@@ -47,7 +49,7 @@ export async function readBackground(reader: BackgroundReader): Promise<Backgrou
   const isRepeated = repeatedReceipts(reader)
   const inDoubt: OperationRecord[] = []
   let [kept, room, lateSets] = [0, MOST_IN_DOUBT, 0]
-  for await (const { plainlyKept, records, doubts } of readBlocks(reader)) {
+  await readBlocks(reader, ({ plainlyKept, records, doubts }) => {
     kept += plainlyKept
     for (const [key, ofSet] of Map.groupBy(records, (record) => record.key)) {
       // A row may answer for two writes, if their receipts are equal.
@@ -61,7 +63,7 @@ export async function readBackground(reader: BackgroundReader): Promise<Backgrou
         inDoubt.push(...ofSet)
       }
     }
-  }
+  })
   const unjudged = acknowledged - kept - inDoubt.filter(isAcknowledged).length
   return { kept, unjudged, records: inDoubt }
 }
@@ -76,46 +78,80 @@ interface Look {
   readonly due: readonly SetRead[]
 }
 
-async function* readBlocks(
-  reader: BackgroundReader,
-): AsyncGenerator<Look & { readonly doubts: ReturnType<typeof siftSets> }> {
+/** Blocks whose last reads were sent together. */
+interface Batch {
+  readonly blocks: readonly number[]
+  readonly lastReadsNs: number
+}
+
+type Take = (sifted: Look & { readonly doubts: ReturnType<typeof siftSets> }) => void
+
+/** Judges each batch while the clients read the next. A block with unanswered reads waits until they are free again. */
+async function readBlocks(reader: BackgroundReader, take: Take): Promise<void> {
   const { fleet, reads, otherReceipts } = reader
   const { blocks } = fleet.background
   const size = otherReceipts ? 1 : BLOCKS_FOR_A_POD * fleet.podsPerZone
+  let before: Batch = { blocks: [], lastReadsNs: 0 }
   // Once nothing is answered, each further read would wait just as long in vain.
   let isSilent = false
-  for (let at = 0; at < blocks.length && !isSilent; at += size) {
-    const batch = blocks.slice(at, at + size)
-    const receipts = otherReceipts
-      ? batch.flatMap((block) => fleet.background.receiptsIn(block))
-      : []
-    const send = async (schedules: readonly Schedule[]): Promise<void> => {
-      // A client that has restarted has forgotten them, so they go with each try.
-      await fleet.lendReceipts(receipts)
-      await reader.send(schedules)
-    }
-    const lastReadsNs = reader.nowNs()
-    const all = batch.flatMap((block) => fleet.background.keysIn(block)).map(readOf)
-    if (all.length > 0) await send(reads.readsByAll(all, lastReadsNs / 1e6))
-    for (const block of batch) {
-      let look = lookAt(reader, block, lastReadsNs)
-      const repeater: LastReader = {
-        nowNs: () => reader.nowNs(),
-        records: () => look.records,
-        async send(schedules) {
-          await send(schedules)
-          look = lookAt(reader, block, lastReadsNs, new Set(look.due.map(({ key }) => key)))
-        },
+  for (let at = 0; before.blocks.length > 0 || (at < blocks.length && !isSilent); at += size) {
+    const next: readonly number[] = isSilent ? [] : blocks.slice(at, at + size)
+    const { blocks: read, lastReadsNs } = before
+    const open: number[] = []
+    const judge = async (): Promise<void> => {
+      for (const block of read) {
+        const look = lookAt(reader, block, lastReadsNs)
+        if (unansweredReads(look.due, look.records, lastReadsNs).length > 0) open.push(block)
+        else take({ ...look, doubts: siftSets(look.records, { ...reader, lastReadsNs }) })
+        await nextTurn()
       }
-      if (!isSilent) await repeatLastReads(repeater, reads, look.due, lastReadsNs)
+    }
+    await lendReceipts(reader, next)
+    before = { blocks: next, lastReadsNs: reader.nowNs() }
+    const all = next.flatMap((block) => fleet.background.keysIn(block)).map(readOf)
+    await (all.length > 0
+      ? reader.send(reads.readsByAll(all, before.lastReadsNs / 1e6), judge)
+      : judge())
+    for (const block of open) {
+      const look: Look = isSilent
+        ? lookAt(reader, block, lastReadsNs)
+        : await repeatReadsOf(reader, block, lastReadsNs)
       const doubts = siftSets(look.records, { ...reader, lastReadsNs })
       const unread = unansweredReads(look.due, look.records, lastReadsNs)
       for (const { key } of unread) doubts.set(key, 'doubtful')
       isSilent ||= unread.length > 0 && unread.length === fleet.background.keysIn(block).length
-      yield { ...look, doubts }
+      take({ ...look, doubts })
       await nextTurn()
     }
   }
+}
+
+async function repeatReadsOf(
+  reader: BackgroundReader,
+  block: number,
+  lastReadsNs: number,
+): Promise<Look> {
+  let look = lookAt(reader, block, lastReadsNs)
+  const repeater: LastReader = {
+    nowNs: () => reader.nowNs(),
+    records: () => look.records,
+    async send(schedules) {
+      // A client that has restarted has forgotten them, so they go with each try.
+      await lendReceipts(reader, [block])
+      await reader.send(schedules)
+      look = lookAt(reader, block, lastReadsNs, new Set(look.due.map(({ key }) => key)))
+    },
+  }
+  await repeatLastReads(repeater, reader.reads, look.due, lastReadsNs)
+  return look
+}
+
+async function lendReceipts(
+  { fleet, otherReceipts }: BackgroundReader,
+  blocks: readonly number[],
+): Promise<void> {
+  if (otherReceipts)
+    await fleet.lendReceipts(blocks.flatMap((block) => fleet.background.receiptsIn(block)))
 }
 
 /** @param opened the sets whose records are wanted in any case */

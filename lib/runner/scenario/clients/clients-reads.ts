@@ -84,7 +84,7 @@ export class ClientsReads {
       fleet,
       reads,
       nowNs: this.#nowNs,
-      send: (schedules) => this.#send(schedules),
+      send: (schedules, meanwhile) => this.#send(schedules, meanwhile),
       clockUncertaintyNs: clockUncertaintyNs(histories),
       readsMayLag: database.latestShare > 0,
       otherReceipts: this.#hasReceipts
@@ -129,10 +129,12 @@ export class ClientsReads {
     return mapRecords(histories, (records) => records.filter(isOwn))
   }
 
-  async #send(schedules: readonly Schedule[]): Promise<void> {
+  /** @param meanwhile ends before the stop, because a busy process compares the clocks badly */
+  async #send(schedules: readonly Schedule[], meanwhile?: () => Promise<void>): Promise<void> {
     const { fleet, database } = this.#readers
     await fleet.load(schedules, database.access)
     await fleet.start()
+    await meanwhile?.()
     await fleet.allDone()
     await fleet.stop()
   }

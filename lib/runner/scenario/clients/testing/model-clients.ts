@@ -31,6 +31,8 @@ const ACCESS = Object.create(null)
 export class ModelClients {
   readonly reads: ClientsReads
   readonly fleet: AgentFleet
+  /** How long the harness would have waited for the last reads, with nothing to do. */
+  idleMs = 0
   readonly #load: ClientsLoad
   readonly #answer: Answer
   readonly #pods: { agent: RemoteAgent; model: ModelAgent; isLost: false; loads: [] }[]
@@ -62,8 +64,14 @@ export class ModelClients {
       ...logs,
     ])
     Object.defineProperty(fleet, 'startRunNs', { value: 0 })
-    fleet.start = () => Promise.resolve()
-    fleet.allDone = () => this.#sendUntil(Math.max(...this.#pods.map(({ model }) => model.endNs)))
+    const ownMs = (): number => cpuMs() - this.modelMs
+    let startedMs = 0
+    fleet.start = async () => void (startedMs = ownMs())
+    fleet.allDone = async () => {
+      const fromNs = this.#nowNs
+      await this.#sendUntil(Math.max(...this.#pods.map(({ model }) => model.endNs)))
+      this.idleMs += Math.max(0, (this.#nowNs - fromNs) / 1e6 - (ownMs() - startedMs))
+    }
     this.fleet = fleet
     const database = { access: ACCESS, latestShare: 0 }
     const bundled = Object.assign(Object.create(null), hasOwnLoad && { load: 'load.ts' })
