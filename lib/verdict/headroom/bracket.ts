@@ -53,7 +53,9 @@ export function concludeSearch(
     return { carriedPerSecond, brokeAtPerSecond: bad.ratePerSecond, why: bad.why ?? '', steps }
   const sentences = [
     ...(isClose ? [] : [whyEnded]),
-    ...(bad && bad !== broken ? [`${rateText(bad)} a second were not proven. ${bad.why}`] : []),
+    ...(bad?.verdict === 'unknown'
+      ? [`${rateText(bad)} a second were not proven. ${bad.why}`]
+      : []),
     ...(broken ? [`It did not carry ${rateText(broken)}: ${broken.why}`] : []),
   ]
   return { carriedPerSecond, why: sentences.join(' '), steps }

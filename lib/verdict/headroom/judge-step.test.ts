@@ -76,3 +76,9 @@ test.for([
   const step = judge(writesIn('b', 80, [30, 33, fields]), { busy: [{ of, ...seconds(29, 35) }] })
   expect(step).toMatchObject({ verdict: 'unknown', why: expect.stringContaining(why) })
 })
+
+test('a step without any record has no latency', () => {
+  const step = judge(writesIn('b', 5))
+  expect(step.verdict).toBe('unknown')
+  expect(['medianMs', 'p99Ms'].filter((figure) => figure in step)).toEqual([])
+})

@@ -44,22 +44,24 @@ export function judgeStep(load: LoadRecord, step: StepScope, p99Ms: number | und
   const servers = serversIn(load, scope, sample)
   const whole: Figure<Share> = (one) => shareIn(sample.of(one), step, isLate)
   const borrowed = load.sharesCores && whyMayHaveBorrowed(servers)
-  const found = worstOf<Found>([
+  const sent = checkSent(load, step)
+  const checked = worstOf<Found>([
     ...[whole, lateShare(sample)].map((figure) => checkLate(load, figure)),
     ...(p99Ms === undefined ? [] : checkP99(load, scope, p99Ms, { when: 'at that rate' })),
     checkFresh(load, step),
-    checkSent(load, step),
+    sent,
     ...(borrowed ? [{ verdict: 'unknown', text: borrowed } as const] : []),
   ])
+  const found = checked ?? sent
   const answered = reportedIn(load, step)
   const served = answered.filter(({ outcome }) => outcome === 'ok')
   const medianMs = latencyMs(answered, 0.5)
   const { recorded } = casesOf(load)
   const highestMs = Math.max(...GROUPS.map((kind) => p99(sample, kind)(recorded).slowest?.ms ?? 0))
-  const why = found && found.verdict !== 'true' && explain(load, step, found, servers)
+  const why = found.verdict !== 'true' && explain(load, step, found, servers)
   return {
     ratePerSecond,
-    verdict: found?.verdict ?? 'unknown',
+    verdict: found.verdict,
     ...(why && { why }),
     servedPerSecond: tenths((SECOND_NS * countOf(served)) / lengthOf(step)),
     ...(served.length > 0 && medianMs < Infinity && { medianMs: tenths(medianMs) }),
@@ -125,6 +127,6 @@ function explain(
   }
   if (doubt === undefined) return text
   if (doubt === 'unrecorded') return 'One of our clients left no record of some operations.'
-  const isHost = doubt === 'busy' && bottleneckIn(busy, step) === 'host'
+  const isHost = bottleneckIn(busy, step) === 'host'
   return `${isHost ? "The lab's machine" : 'One of our clients'} had no CPU time to spare.`
 }

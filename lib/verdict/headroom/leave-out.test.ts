@@ -165,3 +165,16 @@ test('a fault gets the result of its own search, and of no other', () => {
   const found = [seconds(0, 30), seconds(30, 60)].map((span) => headroomIn({ searches }, span))
   expect(found).toEqual([headroom, undefined])
 })
+
+test('a load without a search is not copied', () => {
+  const records = writesIn('b', 5)
+  expect(asBackground(records, [])).toBe(records)
+  expect(withoutSearches(NO_LOAD_FACTS, [])).toBe(NO_LOAD_FACTS)
+})
+
+test('a prompt write of the background load does not end an outage that a search begins in', () => {
+  const [prompt] = writesIn('b', 1)
+  const failed = writesIn('b', 5, [0, 5, FAILED]).slice(1)
+  const records = asBackground([{ ...prompt!, background: true }, ...failed], [seconds(0, 5)])
+  expect(records.slice(1)).toEqual(failed)
+})

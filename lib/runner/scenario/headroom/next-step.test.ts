@@ -14,7 +14,7 @@ function stepOf(word: string): Step {
 }
 
 test.for<[string, steps: string, next: string, bounds?: object]>([
-  ['a small rate is rounded to a whole number', '15+', '21'],
+  ['a small rate is rounded to a whole number', '16+', '23'],
   ['one confirmation fits after a first probe', '100+', '140', { leftMs: 110_000 }],
   ['two must fit after a later one', '100+ 140+', '140!', { leftMs: 110_000 }],
   ['the first bad rate is repeated', '100+ 115-', '115'],

@@ -36,19 +36,19 @@ export function nextStep(
   const timeOf = (step: Pick<NextStep, 'isConfirmation'>): number => durationMsOf(step) + PAUSE_MS
   const confirmationMs = timeOf({ isConfirmation: true })
   const [probe, long] = [nextProbe(steps, bounds), nextConfirmation(steps, bounds)]
-  if (probe === undefined && long === undefined) return 'done'
+  const rate = long ?? probe
+  if (rate === undefined) return 'done'
   // A probe is of use only if confirmations can follow, and a first one may fail.
   const reserveMs = (long === undefined ? 1 : 2) * confirmationMs
   if (probe !== undefined && bounds.leftMs >= timeOf({}) + reserveMs)
     return { ratePerSecond: probe }
-  const rate = long ?? probe
-  return rate === undefined || bounds.leftMs < confirmationMs ? 'out of time' : confirm(rate)
+  return bounds.leftMs < confirmationMs ? 'out of time' : confirm(rate)
 }
 
 function nextProbe(steps: readonly Step[], { highestPerSecond }: SearchBounds): number | undefined {
   const { bad, good, proven } = bracketOf(steps)
-  const [stated] = steps
-  if (!stated || !good || bad?.isConfirmation) return undefined
+  if (!good || bad?.isConfirmation) return undefined
+  const [stated = good] = steps
   if (!bad) {
     const steepest = (highestPerSecond / stated.ratePerSecond) ** (1 / GROWTH.steps)
     const higher = rounded(good.ratePerSecond * Math.max(GROWTH.least, steepest), Math.ceil)
@@ -65,8 +65,9 @@ function nextConfirmation(
   steps: readonly Step[],
   { goalPerSecond = 0 }: SearchBounds,
 ): number | undefined {
-  const { bad, good, proven } = bracketOf(steps)
-  if (!good || !proven) return undefined
+  const { bad, good: highest, proven } = bracketOf(steps)
+  if (!proven) return undefined
+  const good = highest ?? proven
   if (!bad) return good === proven ? undefined : good.ratePerSecond
   if (areClose(proven, bad)) {
     const isUndecided = proven.ratePerSecond < goalPerSecond && goalPerSecond < bad.ratePerSecond

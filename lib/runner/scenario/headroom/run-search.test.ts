@@ -143,7 +143,7 @@ test('an overload ends at once with its fault', async () => {
 
 test('a database that does not carry the stated rate gets no more', async () => {
   const found = await searchOn(carries(290))
-  expect(Math.max(...ratesOf(found.seconds))).toBe(300)
+  expect(found.orders).toEqual([])
   expect(found.search.untilNs).toBe(found.search.fromNs)
   expect(headroomSentences(found).join(' ')).toMatch(
     /not measured. The stated rate was not carried/,
@@ -206,3 +206,56 @@ test('the stated rate is not proven if service was unsteady when the search bega
   expect(found.why).toBe('The stated rate was not proven. Service was not steady.')
   expect(found.carriedPerSecond).toBeUndefined()
 })
+
+const upTo = (value: number) => ({ highestPerSecond: { value, why: 'No more.' } })
+
+test('carried steps follow each other within 10 s, and keep their connections', async () => {
+  const { orders, seconds, stories } = await searchOn(carries(5000), upTo(420))
+  expect(orders).toEqual([420, 420, 300])
+  const raised = seconds.filter(({ rate }) => rate === 420)
+  expect(raised.at(-1)!.at + 1 - raised[0]!.at - raised.length).toBeLessThanOrEqual(10)
+  expect(stories).toEqual([
+    '420 operations a second were carried, with a p99 of 2 ms.',
+    '420 operations a second were carried for a minute, with a p99 of 2 ms.',
+  ])
+})
+
+test.for<[Model, string]>([
+  [carries(300), 'not carried. db-1 reached'],
+  [{ ...carries(300), isHostBusy: ({ rate }) => rate > 300 }, "not proven. The lab's machine"],
+])('a missed step is told with its verdict and reason', async ([model, told]) => {
+  const { stories, why } = await searchOn(model, upTo(320))
+  expect(stories[0]).toContain(`320 operations a second were ${told}`)
+  expect(why).not.toContain('No more.')
+})
+
+test('an exact figure still says that the database did not recover', async () => {
+  let isBroken = false
+  const capacity = ({ rate }: Second) => ((isBroken ||= rate > 300) ? 0 : 300)
+  const found = await searchOn({ capacity }, upTo(320))
+  expect(found.brokeAtPerSecond).toBe(320)
+  expect(found.why).toContain('did not carry the stated one again')
+})
+
+test('no rate is raised once the fault has ended', async () => {
+  const { orders } = await searchOn({ ...carries(5000), faultEndsAt: BEGIN })
+  expect(orders).toEqual([])
+})
+
+test('a step whose order a client may lack is called off', async () => {
+  const { seconds } = await searchOn({ ...carries(5000), isUnreachable: () => true })
+  expect(new Set(ratesOf(seconds))).toEqual(new Set([300]))
+})
+
+test.for([0, 20])(
+  'a step that cannot be called off is left out, with a recovery of %i s',
+  async (recovery) => {
+    let lastAt = -Infinity
+    const capacity = ({ at, rate }: Second) => {
+      if (rate > 300) lastAt = at
+      return at < lastAt + recovery ? 0 : 5000
+    }
+    const { search } = await searchOn({ capacity, isUnreachable: () => true, missesEnd: true })
+    expect(search.untilNs / 1e9).toBeGreaterThanOrEqual(lastAt + Math.max(1, recovery))
+  },
+)

@@ -164,7 +164,7 @@ class RunningSearch {
     const cutNs = Math.floor(site.nowNs() / SECOND_NS) * SECOND_NS
     const isEnded = cutNs < span.untilNs && (await site.endSurge())
     const untilNs = isEnded ? Math.min(span.untilNs, wholeSecondAfter(site.nowNs())) : span.untilNs
-    if (!isTold || site.hasFaultEnded()) return { untilNs }
+    if (!isTold) return { untilNs }
     const sent = { ...judged, untilNs: Math.min(cutNs, span.untilNs) }
     await this.#until(sent.untilNs + ALL_REPORTED_NS)
     if (site.hasFaultEnded()) return { untilNs }
@@ -212,7 +212,7 @@ class RunningSearch {
         reported.filter((one) => !isLate(one)),
         scope,
       )
-      return lacking <= MOST_LATE && !reported.some((one) => 'stale' in one && one.stale)
+      return lacking <= MOST_LATE && !reported.some((one) => 'stale' in one)
     }
     const byNs = Math.min(site.nowNs() + RECOVERY_NS, endNs.value - TELLING_NS)
     const wasCalm = await this.#until(byNs, isCalm, LOOK_EVERY_MS)

@@ -31,17 +31,24 @@ export interface Model {
   readonly isNeverThrottled?: true
   readonly faultEndsAt?: number
   readonly isUnreachable?: (rate: number) => boolean
+  /** Set if the clients never get the order to end a surge. */
+  readonly missesEnd?: true
 }
 
 export interface ModelResult extends Headroom {
   readonly search: Search
   readonly seconds: readonly Second[]
+  /** The rate that each order to the clients has asked for. */
+  readonly orders: readonly number[]
+  readonly stories: readonly string[]
 }
 
 /** Runs a search at a stated rate of 300, on a virtual clock. */
 export async function searchOn(model: Model, plan: Partial<SearchPlan> = {}): Promise<ModelResult> {
   const { statedRate = 300 } = plan
   const seconds: Second[] = []
+  const orders: number[] = []
+  const stories: string[] = []
   const load = { logged: [], background: [], busy: [], servers: [] } as MutableLoad
   let surge = { perSecond: 0, fromNs: 0, untilNs: 0 }
   let nowNs = 0
@@ -63,15 +70,17 @@ export async function searchOn(model: Model, plan: Partial<SearchPlan> = {}): Pr
     load: (): LoadRecord => ({ ...load, statedRate, sharesCores: true }),
     background: () => load.background,
     surge(perSecond, span) {
+      orders.push(statedRate + perSecond)
       surge = { perSecond, ...span }
       return Promise.resolve(!model.isUnreachable?.(statedRate + perSecond))
     },
     endSurge() {
-      surge = { ...surge, untilNs: 0 }
-      return Promise.resolve(true)
+      orders.push(statedRate)
+      if (!model.missesEnd) surge = { ...surge, untilNs: 0 }
+      return Promise.resolve(!model.missesEnd)
     },
     hasFaultEnded: () => nowNs >= (model.faultEndsAt ?? Infinity) * S,
-    story: () => undefined,
+    story: (text) => void stories.push(text),
   }
   await sleep(BEGIN * 1000)
   const whole = { ...defaultPlan(statedRate), ...plan }
@@ -79,7 +88,7 @@ export async function searchOn(model: Model, plan: Partial<SearchPlan> = {}): Pr
   await runSearch(site, whole, (search) => kept.push(search))
   const [search] = kept
   if (!search?.headroom) throw new Error('The search has kept no result.')
-  return { ...search.headroom, search, seconds }
+  return { ...search.headroom, search, seconds, orders, stories }
 }
 
 function defaultPlan(statedRate: number): SearchPlan {
