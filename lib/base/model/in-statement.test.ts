@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { bind, statementsSchema } from './statements.ts'
-import { expandLists } from './in-statement.ts'
+import { expandLists, verbOf } from './in-statement.ts'
 
 test.for<[string, unknown[], string, unknown[]]>([
   ['a = ? AND id in ( ? )', [0, [1, 2]], 'a = ? AND id in ( ?, ? )', [0, 1, 2]],
@@ -38,4 +38,14 @@ test.for([
   expect(statementsSchema.safeParse({ write: ':key :id', read: ':key', ...change }).success).toBe(
     isValid,
   )
+})
+
+test.for([
+  ['\n  insert INTO a', 'INSERT'],
+  ['commit;', 'COMMIT'],
+  ['/* SELECT */ -- SET\nrollback', 'ROLLBACK'],
+  ['(select 1)', 'SELECT'],
+  ['', ''],
+])('the verb of %j is %s', ([statement = '', verb]) => {
+  expect(verbOf(statement)).toBe(verb)
 })

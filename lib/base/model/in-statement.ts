@@ -18,6 +18,11 @@ export function wordsOf(statement: string): string[] {
   return bare.toUpperCase().match(/\w+/g) ?? []
 }
 
+/** The first of those words. Most statements begin with it, and then the rest needn't be read. */
+export function verbOf(statement: string): string {
+  return /^\s*(\w+)/.exec(statement)?.[1]?.toUpperCase() ?? wordsOf(statement)[0] ?? ''
+}
+
 /** Gives each item of a list for `IN (?)` or `VALUES ?` its own `?`. Any other list stays one value. */
 export function expandLists(
   statement: string,

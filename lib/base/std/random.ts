@@ -14,13 +14,16 @@ export interface Random {
   fork(name: string): Random
 }
 
+const DIGEST = Buffer.alloc(16)
+
 /** A generator for a seed (sfc32, 128 bits of state, from the seed's SHA-256). */
 export function seededRandom(seed: string): Random {
-  const digest = hash('sha256', seed, 'buffer')
-  let a = digest.readUInt32LE(0)
-  let b = digest.readUInt32LE(4)
-  let c = digest.readUInt32LE(8)
-  let d = digest.readUInt32LE(12)
+  // Each write of a team's load has a seed, and a new buffer would cost more than the hash.
+  DIGEST.write(hash('sha256', seed), 'hex')
+  let a = DIGEST.readUInt32LE(0)
+  let b = DIGEST.readUInt32LE(4)
+  let c = DIGEST.readUInt32LE(8)
+  let d = DIGEST.readUInt32LE(12)
   const next = (): number => {
     const t = (((a + b) | 0) + d) | 0
     d = (d + 1) | 0

@@ -2,7 +2,7 @@ import type { OperationAnswer } from '../../base/model/operation.ts'
 import { type Statements, uses } from '../../base/model/statements.ts'
 import { NOT_APPLIED, type OwnStatements } from '../../traffic/driver/client/own-statements.ts'
 import type { Attempt } from './sql-operations.ts'
-import { wordsOf } from '../../base/model/in-statement.ts'
+import { verbOf } from '../../base/model/in-statement.ts'
 import { ChangedRows } from '../../traffic/driver/load/refusals.ts'
 import { ReadOnlyServer } from './proxied-attempt.ts'
 
@@ -48,7 +48,7 @@ export async function sendOwn(
   for (const statement of [write].flat()) {
     const { changed } = await connection.execute(statement, values)
     changes?.note(statement, changed)
-    if (changed === 0 && uses(statement, 'id') && !MAY_MISS.has(wordsOf(statement)[0] ?? '')) {
+    if (changed === 0 && uses(statement, 'id') && !MAY_MISS.has(verbOf(statement))) {
       if (begins || isInTransaction) await connection.query('ROLLBACK', [])
       return NOT_APPLIED
     }

@@ -1,4 +1,4 @@
-import { replaceInStatement, wordsOf } from '../../base/model/in-statement.ts'
+import { replaceInStatement, verbOf } from '../../base/model/in-statement.ts'
 import type { QueryResult } from '../../base/model/load.ts'
 import type { OperationAnswer } from '../../base/model/operation.ts'
 import { askPrimary } from './proxied-attempt.ts'
@@ -40,7 +40,7 @@ export class ProxiedLoad implements LoadConnection {
     isRead: boolean,
   ): Promise<QueryResult> {
     const send = (): Promise<QueryResult> => this.#connection.queryOwn(statement, parameters)
-    const [verb = ''] = wordsOf(statement)
+    const verb = verbOf(statement)
     const isSingle = !hasSeveralStatements(statement)
     if (this.isInTransaction) {
       // The question takes a snapshot, so it must come after `SET TRANSACTION` and `LOCK TABLE`.

@@ -1,6 +1,6 @@
 import { AsyncLocalStorage } from 'node:async_hooks'
 import { setImmediate as nextTurn } from 'node:timers/promises'
-import { wordsOf } from '../../base/model/in-statement.ts'
+import { verbOf, wordsOf } from '../../base/model/in-statement.ts'
 import type { LoadChannel, QueryResult } from '../../base/model/load.ts'
 import { messageOf } from '../../base/std/message-of.ts'
 import { ReadOnlyServer } from './proxied-attempt.ts'
@@ -86,9 +86,8 @@ export class SqlChannel implements LoadChannel {
     parameters: readonly unknown[],
     isRead: boolean,
   ): Promise<QueryResult> {
-    const words = wordsOf(statement)
-    const [verb = ''] = words
-    if (this.#aborted !== undefined) await this.#afterAbort(words)
+    const verb = verbOf(statement)
+    if (this.#aborted !== undefined) await this.#afterAbort(wordsOf(statement))
     const wasOpen = this.#connection.isInTransaction
     const hasEnded = (): boolean => wasOpen && !this.#connection.isInTransaction
     try {

@@ -1,5 +1,5 @@
 import mysql, { type Connection, type FieldPacket, type ResultSetHeader } from 'mysql2/promise'
-import { expandLists, wordsOf } from '../../../base/model/in-statement.ts'
+import { expandLists, verbOf } from '../../../base/model/in-statement.ts'
 import type { ColumnType, QueryResult } from '../../../base/model/load.ts'
 import {
   bitsType,
@@ -94,7 +94,7 @@ export class LoadSession {
         `The statement takes ${parameters.length} values, and got ${values.length}.`,
       )
     }
-    if (wordsOf(sql)[0] !== 'SELECT' && wordsOf(sql)[0] !== 'WITH')
+    if (verbOf(sql) !== 'SELECT' && verbOf(sql) !== 'WITH')
       return this.#connection.query<Answer>(sql)
     // A plain statement gives only six digits of a FLOAT.
     return this.#connection.execute<Answer>(sql)

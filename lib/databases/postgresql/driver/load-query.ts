@@ -1,6 +1,6 @@
 import { type Client, type CustomTypesConfig, type QueryResult as Result, types } from 'pg'
 import { withAffectedRows } from '../../../base/model/driver.ts'
-import { wordsOf } from '../../../base/model/in-statement.ts'
+import { verbOf } from '../../../base/model/in-statement.ts'
 import type { ColumnType, QueryResult } from '../../../base/model/load.ts'
 import {
   floatType,
@@ -84,7 +84,7 @@ export async function queryOfLoad(
   // Text without parameters may have several statements, each with a result.
   const results: Result<object>[] = Array.isArray(answer) ? answer : [answer]
   // After an error that a team's code has caught, a COMMIT rolls back without an error of its own.
-  if (results[0]?.command === 'ROLLBACK' && !/^(ROLLBACK|ABORT)$/.test(wordsOf(text)[0] ?? ''))
+  if (results[0]?.command === 'ROLLBACK' && !/^(ROLLBACK|ABORT)$/.test(verbOf(text)))
     throw new Error('the transaction was rolled back, because one of its statements had failed')
   const last = results.findLast(({ fields }) => fields.length > 0) ?? results.at(-1)
   const columnTypes = new Map<string, ColumnType>()

@@ -10,7 +10,7 @@ import { EXACT_TYPES, queryOfLoad } from './load-query.ts'
 import { openSession } from './query-session.ts'
 import { inspect } from './storage.ts'
 import { bind } from '../../../base/model/statements.ts'
-import { wordsOf } from '../../../base/model/in-statement.ts'
+import { verbOf } from '../../../base/model/in-statement.ts'
 import type { QueryResult } from '../../../base/model/load.ts'
 
 /**
@@ -145,8 +145,7 @@ class PostgresqlOperationConnection implements OperationConnection {
 
   queryOwn(statement: string, parameters: readonly unknown[]): Promise<QueryResult> {
     this.warning = undefined
-    const prefix =
-      this.selectPrefix && !isControl(wordsOf(statement)[0] ?? '') ? this.selectPrefix : ''
+    const prefix = this.selectPrefix && !isControl(verbOf(statement)) ? this.selectPrefix : ''
     return queryOfLoad(this.#client, prefix + statement, parameters)
   }
 
