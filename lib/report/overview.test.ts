@@ -64,6 +64,14 @@ test.for([
   }
 })
 
+test.for([true, false])('each report says whether the timers were short: %s', (hasShortTimers) => {
+  for (const report of reportsOf({
+    ...redSummary,
+    target: { ...redSummary.target, hasShortTimers },
+  }))
+    expect(report.includes('The lab had short timers')).toBe(hasShortTimers)
+})
+
 describe('the answers for a database', () => {
   test('tell each figure of a pass once, and what was not measured', () => {
     expect(answersOf(summaryOf(trials()))).toEqual({

@@ -24,6 +24,8 @@ export const stepSchema = z.object({
   /** Why the verdict is not true, in whole sentences. */
   why: z.string().exactOptional(),
   servedPerSecond: z.number(),
+  /** The writes among those. Their share grows with the rate. */
+  writesPerSecond: z.number().exactOptional(),
   /** Each latency is absent if too many operations failed to have one. */
   medianMs: z.number().exactOptional(),
   p99Ms: z.number().exactOptional(),

@@ -14,6 +14,10 @@ test.for<[object, string]>([
     { cores: 0.29, throttled: 490 },
     'db-1 reached its CPU limit of 300m: it was throttled in 49 % of its periods, and used 290m.',
   ],
+  [
+    { cores: 0.15, throttled: 12 },
+    'db-1 reached its CPU limit of 300m only now and then: it was throttled in 1.2 % of its periods, and used 150m.',
+  ],
   [{ bytes: 500 * MIB }, 'db-1 used 500 MiB of its memory limit of 512 MiB.'],
   [
     { cores: 0.2, throttled: 9 },

@@ -5,6 +5,7 @@ import { percent } from './outage-text.ts'
 
 /** A wait in so many periods can already decide a p99. */
 const NOTABLE_THROTTLING = 0.01
+const FREQUENT_THROTTLING = 0.1
 /** The kernel needs the rest for the page cache, and for itself. */
 const FULL_MEMORY = 0.9
 
@@ -18,7 +19,7 @@ export function limitsReached(servers: readonly ServerUse[] = []): string[] {
   return [
     slowed?.limitCores !== undefined &&
       throttling(slowed) >= NOTABLE_THROTTLING &&
-      `${slowed.pod} reached its CPU limit of ${coresText(slowed.limitCores)}: it was throttled in ${percent(throttling(slowed))} of its periods, and used ${coresText(slowed.used.cores)}.`,
+      `${slowed.pod} reached its CPU limit of ${coresText(slowed.limitCores)}${throttling(slowed) < FREQUENT_THROTTLING ? ' only now and then' : ''}: it was throttled in ${percent(throttling(slowed))} of its periods, and used ${coresText(slowed.used.cores)}.`,
     full?.limitBytes !== undefined &&
       fullness(full) >= FULL_MEMORY &&
       `${full.pod} used ${sizeText(full.used.bytes)} of its memory limit of ${sizeText(full.limitBytes)}.`,

@@ -147,10 +147,19 @@ test(
     const all: { isSample?: true }[] = JSON.parse((await runCommand(['list', '--json'])).stdout)
     expect(stdout).toContain('  mysql/one/long\n')
     expect(stdout).not.toContain('cassandra/cordon')
+    expect(stdout).not.toContain('each-zone/headroom')
     expect(stdout).toMatch(/\n\nzonefall also has \d+ samples: npx zonefall list --samples\n$/)
     expect(all.some(({ isSample }) => isSample)).toBe(true)
   },
 )
+
+test('list shows the search that the settings ask for', { timeout: 120_000 }, async () => {
+  const config = join(root, 'searching.config.mjs')
+  const orders = { manifests: manifests.orders, rate: 60, headroom: true }
+  await writeFile(config, `export default ${JSON.stringify({ databases: { orders } })}`)
+  const { stdout, stderr } = await runCommand(['list', '--config', config])
+  expect(stdout, stderr).toContain('  orders/each-zone/headroom\n')
+})
 
 // Only Node's own loader knows the lines, and minds that the project is CommonJS.
 test(

@@ -15,6 +15,7 @@ test('a carried step has its figures, and needs no reason', () => {
     ratePerSecond: 4,
     verdict: 'true',
     servedPerSecond: 4,
+    writesPerSecond: 4,
     medianMs: 2,
     p99Ms: 2,
     servers: [],

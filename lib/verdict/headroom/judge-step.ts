@@ -59,11 +59,14 @@ export function judgeStep(load: LoadRecord, step: StepScope, p99Ms: number | und
   const { recorded } = casesOf(load)
   const highestMs = Math.max(...GROUPS.map((kind) => p99(sample, kind)(recorded).slowest?.ms ?? 0))
   const why = found.verdict !== 'true' && explain(load, step, found, servers)
+  const rateOf = (some: readonly Operation[]): number =>
+    tenths((SECOND_NS * countOf(some)) / lengthOf(step))
   return {
     ratePerSecond,
     verdict: found.verdict,
     ...(why && { why }),
-    servedPerSecond: tenths((SECOND_NS * countOf(served)) / lengthOf(step)),
+    servedPerSecond: rateOf(served),
+    writesPerSecond: rateOf(served.filter((one) => isOf(one, 'writes'))),
     ...(served.length > 0 && medianMs < Infinity && { medianMs: tenths(medianMs) }),
     ...(served.length > 0 && highestMs < Infinity && { p99Ms: tenths(highestMs) }),
     servers,

@@ -14,6 +14,7 @@ test('a search says what two zones carry, and which limit broke', async () => {
     expect.stringMatching(
       /^It broke at 460: db-1 reached its CPU limit of 2000m: .* over a second/,
     ),
+    'At 425, the load had 423 writes a second, and a p99 of 2 ms.',
   ])
   expect(found.steps).toContainEqual(
     expect.objectContaining({ ratePerSecond: 425, isConfirmation: true }),
@@ -118,6 +119,7 @@ test.for<[string, Model, RegExp]>([
   expect(headroomSentences(found)).toEqual([
     expect.stringContaining('carries at least'),
     expect.stringMatching(why),
+    expect.stringContaining('writes a second'),
   ])
   expect(checkHeadroom(found, 2, '').verdict).toBe('unknown')
 })
