@@ -16,7 +16,9 @@ test.for<[string, (text: string) => Buffer]>([
   [
     'UTF-16LE with a Chinese comment',
     (text) =>
-      marked(`${text}\n# 订单数据库在每个可用区都保存一份副本，请不要在生产环境中修改这个文件`),
+      marked(
+        `${text}\n# ${'═'.repeat(40)} 订单数据库在每个可用区都保存一份副本，请不要在生产环境中修改这个文件`,
+      ),
   ],
   ['Latin-1', (text) => Buffer.from(text, 'latin1')],
 ])('manifests and a schema in %s are read', async ([, save]) => {

@@ -6,7 +6,7 @@ import { isGitCrypt } from '../read/encrypted.ts'
 
 const HEAD = Buffer.allocUnsafeSlow(MAX_FILE_BYTES + 1)
 /** UTF-16 would show these as Chinese letters. */
-const ASCII_WORDS = /[\s!-~]{32}/
+const ASCII_WORDS = /[a-z]{4}:? [\s!-~]{16}/i
 
 /**
  * The text of a file, as far as a manifest may go. It is cut if the file is larger, or encrypted.

@@ -28,6 +28,11 @@ export function commandsIn(text: string): string[] {
     .filter(Boolean)
 }
 
+/** A program may spread a command over lists and lines, so all its words count together. */
+export function asOneCommand(code: string): string {
+  return code.replaceAll(/["'`,\s()[\]]+/g, ' ')
+}
+
 /**
  * Whether it leaves the servers as their manifests describe them. The values that helm gets are another matter.
  *

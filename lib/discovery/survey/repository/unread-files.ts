@@ -15,6 +15,7 @@ import {
 } from '../../../cluster/manifests/repository/source.ts'
 import type { DiscoveredDatabase } from '../../topology/discover.ts'
 import {
+  asOneCommand,
   commandsIn,
   installsChart,
   isHarmless,
@@ -27,13 +28,14 @@ import type { Release } from './releases.ts'
 /** Languages that describe infrastructure. */
 const LANGUAGE = /\.(tf|tofu|tfvars|hcl|jsonnet|libsonnet|cue|dhall|pkl|bicep)(\.json)?$|^Tiltfile$/
 /** Code does so in a folder with such a file. */
-const CODE = /\.([cm]?[jt]s|py|go|cs|java|kts?|rb|rs)$/
+const CODE = /\.([cm]?[jt]s|py|go|cs|java|kts?|rb|rs|rake|gradle)$|(^|\/)Rakefile$/
 const PROJECT_OF_CODE = /^(Pulumi\.ya?ml|cdk8s\.yaml|cdk(tf)?\.json)$/
 /** Scripts, pipelines and settings. */
 const SCRIPT =
   /\.(ya?ml|sh|bash|ps1|mk|env|envrc|properties|toml|groovy|gotmpl)$|^\.env|^(make|just|jenkins)file$/i
-/** Other code is a script if it starts one of these programs, or calls a client of Kubernetes for a StatefulSet. */
-const DEPLOYS = /["'`(](helm|kubectl)["'` ]|[\w.]stateful_?set\w*\(/i
+/** Other code may deploy something if it has one of these words. Nothing in such a program counts as harmless. */
+const DEPLOYS = /\b(helm|kubectl)\b|stateful_?set/i
+const RUNS_CODE = /^#!.*\b(python|node|deno|bun|ruby|uv)/
 const TEST_CODE = /^test_|[._](test|spec|scenario)\.|Tests?\./
 /** Most JSON is data. This has scripts, or the values of a chart. */
 const JSON_SCRIPT = /^package\.json$|values.*(?<!\.schema)\.json$/
@@ -76,9 +78,17 @@ export class UnreadFiles {
     const files = this.scripts().filter(
       (file) => !this.applied.has(file) && !isSpare(file) && this.isUnread(file),
     )
-    this.#commands = new Map(
-      files.map((file) => [file, commandsIn(this.textOf(file)).filter(isOpen)]),
+    const programs = [...repository.passedFiles].filter(
+      (file) =>
+        this.#isCode(file) &&
+        !TEST_CODE.test(basename(file)) &&
+        DEPLOYS.test(this.textOf(file)) &&
+        this.isUnread(file),
     )
+    this.#commands = new Map([
+      ...files.map((file) => [file, commandsIn(this.textOf(file)).filter(isOpen)] as const),
+      ...programs.toSorted().map((file) => [file, [asOneCommand(this.textOf(file))]] as const),
+    ])
     this.#releases = releases
     const told = new Set([
       ...repository.leftOut.map(({ path }) => path),
@@ -136,6 +146,7 @@ export class UnreadFiles {
     const isClient = (word: string): boolean =>
       system?.clients?.some(({ program }) => program.test(word)) === true
     const concerns = (file: string, command: string): boolean => {
+      if (this.#isCode(file)) return named.test(command) || namesPath(command)
       if (!chart && installsChart(command)) return isProxy(command)
       if (system?.schema?.keyword.test(command) && this.#isLanguage(file)) return true
       // A schema's statements were read from its script.
@@ -208,8 +219,7 @@ export class UnreadFiles {
       JSON_SCRIPT.test(basename(file)) ||
       TEMPLATE_FILE.test(file) ||
       this.#isLanguage(file) ||
-      (CODE.test(file) && !TEST_CODE.test(basename(file)) && DEPLOYS.test(this.textOf(file))) ||
-      (!basename(file).includes('.') && this.textOf(file).startsWith('#!'))
+      (!basename(file).includes('.') && this.textOf(file).startsWith('#!') && !this.#isCode(file))
     if (this.#scripts?.[0] !== passedFiles.size)
       this.#scripts = [passedFiles.size, [...passedFiles].filter(isScript).toSorted()]
     return this.#scripts[1]
@@ -245,6 +255,11 @@ export class UnreadFiles {
       return false
     if (basename(file).startsWith('kustomization.')) return /^helmChart/m.test(this.textOf(file))
     return !/\.ya?ml$/.test(file) || repository.peek(file).objects.length === 0
+  }
+
+  #isCode(file: string): boolean {
+    const isRun = !basename(file).includes('.') && RUNS_CODE.test(this.textOf(file))
+    return (CODE.test(file) || isRun) && !this.#isLanguage(file)
   }
 
   #isLanguage(file: string): boolean {
