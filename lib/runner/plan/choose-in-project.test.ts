@@ -157,8 +157,8 @@ test('list shows the search that the settings ask for', { timeout: 120_000 }, as
   const config = join(root, 'searching.config.mjs')
   const orders = { manifests: manifests.orders, rate: 60, headroom: true }
   await writeFile(config, `export default ${JSON.stringify({ databases: { orders } })}`)
-  const { stdout, stderr } = await runCommand(['list', '--config', config])
-  expect(stdout, stderr).toContain('  orders/each-zone/headroom\n')
+  const { stdout } = await runCommand(['list', '--config', config])
+  expect(stdout).toContain('  orders/each-zone/headroom\n')
 })
 
 // Only Node's own loader knows the lines, and minds that the project is CommonJS.

@@ -129,15 +129,15 @@ export class UnreadFiles {
       // Only a pipe changes the manifests of a whole folder.
       const isForFolder = chart !== undefined || command.includes('|')
       const words = isForFolder || /\.(ya?ml|json)|\/\*/.test(command) ? wordsIn(command) : []
-      return words.some((word) =>
+      const from = installsChart(command)
+        ? [folder, dirname(folder)]
+        : chart
+          ? []
+          : [dirname(folder)]
+      return [...new Set(words)].some((word) =>
         /\w.*(\.(ya?ml|json)|\/\*)$/.test(word)
           ? paths.some((path) => patternOf(word).test(path))
-          : isForFolder &&
-            namesFolder(
-              word,
-              folder,
-              installsChart(command) ? [folder, dirname(folder)] : chart ? [] : [dirname(folder)],
-            ),
+          : isForFolder && namesFolder(word, folder, from),
       )
     }
     const isProxy = (text: string): boolean =>

@@ -233,7 +233,10 @@ test.for<[Model, string]>([
 
 test('an exact figure still says that the database did not recover', async () => {
   let isBroken = false
-  const capacity = ({ rate }: Second) => ((isBroken ||= rate > 300) ? 0 : 300)
+  const capacity = ({ rate }: Second) => {
+    isBroken ||= rate > 300
+    return isBroken ? 0 : 300
+  }
   const found = await searchOn({ capacity }, upTo(320))
   expect(found.brokeAtPerSecond).toBe(320)
   expect(found.why).toContain('did not carry the stated one again')
