@@ -45,8 +45,7 @@ export async function listScenarios(
       ? selected
       : await (await import('../runner/plan/runs-where.ts')).judgeScenarios(selected, flags)
   if (flags.json) return console.log(JSON.stringify(judged, null, 2))
-  const { settings } = flags
-  const rows = firstTurns(judged, 1).filter((info) => !lacksFlag(info, { settings }))
+  const rows = firstTurns(judged, 1).filter((info) => !lacksFlag(info, flags))
   const shown = isBare ? prefer(rows, ({ isSample }) => !isSample) : rows
   console.log(table(shown))
   if (shown.length < rows.length) {

@@ -85,7 +85,7 @@ export class UnreadFiles {
         DEPLOYS.test(this.textOf(file)) &&
         this.isUnread(file),
     )
-    this.#commands = new Map([
+    this.#commands = new Map<string, readonly string[]>([
       ...files.map((file) => [file, commandsIn(this.textOf(file)).filter(isOpen)] as const),
       ...programs.toSorted().map((file) => [file, [asOneCommand(this.textOf(file))]] as const),
     ])
