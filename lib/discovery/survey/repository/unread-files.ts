@@ -128,13 +128,13 @@ export class UnreadFiles {
     const namesPath = (command: string): boolean => {
       // Only a pipe changes the manifests of a whole folder.
       const isForFolder = chart !== undefined || command.includes('|')
-      const words = isForFolder || /\.(ya?ml|json)|\/\*/.test(command) ? wordsIn(command) : []
+      if (!isForFolder && !/\.(ya?ml|json)|\/\*/.test(command)) return false
       const from = installsChart(command)
         ? [folder, dirname(folder)]
         : chart
           ? []
           : [dirname(folder)]
-      return [...new Set(words)].some((word) =>
+      return [...new Set(wordsIn(command))].some((word) =>
         /\w.*(\.(ya?ml|json)|\/\*)$/.test(word)
           ? paths.some((path) => patternOf(word).test(path))
           : isForFolder && namesFolder(word, folder, from),

@@ -1,5 +1,5 @@
 import { setImmediate as nextTurn } from 'node:timers/promises'
-import type { OperationRecord, Schedule } from '../../../base/model/operation.ts'
+import type { GivenReceipt, OperationRecord, Schedule } from '../../../base/model/operation.ts'
 import type { BackgroundWrites } from '../../../base/model/rate.ts'
 import type { AgentFleet } from '../../../traffic/agent/remote/fleet.ts'
 import { ReceiptHashes } from '../../../traffic/agent/remote/receipt-hashes.ts'
@@ -98,15 +98,20 @@ async function readBlocks(reader: BackgroundReader, take: Take): Promise<void> {
     const next: readonly number[] = isSilent ? [] : blocks.slice(at, at + size)
     const { blocks: read, lastReadsNs } = before
     const open: number[] = []
+    const sift = (look: Look, unread: readonly SetRead[]): void => {
+      const doubts = siftSets(look.records, { ...reader, lastReadsNs })
+      for (const { key } of unread) doubts.set(key, 'doubtful')
+      take({ ...look, doubts })
+    }
     const judge = async (): Promise<void> => {
       for (const block of read) {
         const look = lookAt(reader, block, lastReadsNs)
         if (unansweredReads(look.due, look.records, lastReadsNs).length > 0) open.push(block)
-        else take({ ...look, doubts: siftSets(look.records, { ...reader, lastReadsNs }) })
+        else sift(look, [])
         await nextTurn()
       }
     }
-    await lendReceipts(reader, next)
+    await fleet.lendReceipts(receiptsIn(reader, next))
     before = { blocks: next, lastReadsNs: reader.nowNs() }
     const all = next.flatMap((block) => fleet.background.keysIn(block)).map(readOf)
     await (all.length > 0
@@ -116,11 +121,9 @@ async function readBlocks(reader: BackgroundReader, take: Take): Promise<void> {
       const look: Look = isSilent
         ? lookAt(reader, block, lastReadsNs)
         : await repeatReadsOf(reader, block, lastReadsNs)
-      const doubts = siftSets(look.records, { ...reader, lastReadsNs })
       const unread = unansweredReads(look.due, look.records, lastReadsNs)
-      for (const { key } of unread) doubts.set(key, 'doubtful')
       isSilent ||= unread.length > 0 && unread.length === fleet.background.keysIn(block).length
-      take({ ...look, doubts })
+      sift(look, unread)
       await nextTurn()
     }
   }
@@ -132,12 +135,13 @@ async function repeatReadsOf(
   lastReadsNs: number,
 ): Promise<Look> {
   let look = lookAt(reader, block, lastReadsNs)
+  const receipts = receiptsIn(reader, [block])
   const repeater: LastReader = {
     nowNs: () => reader.nowNs(),
     records: () => look.records,
     async send(schedules) {
       // A client that has restarted has forgotten them, so they go with each try.
-      await lendReceipts(reader, [block])
+      await reader.fleet.lendReceipts(receipts)
       await reader.send(schedules)
       look = lookAt(reader, block, lastReadsNs, new Set(look.due.map(({ key }) => key)))
     },
@@ -146,12 +150,11 @@ async function repeatReadsOf(
   return look
 }
 
-async function lendReceipts(
+function receiptsIn(
   { fleet, otherReceipts }: BackgroundReader,
   blocks: readonly number[],
-): Promise<void> {
-  if (otherReceipts)
-    await fleet.lendReceipts(blocks.flatMap((block) => fleet.background.receiptsIn(block)))
+): GivenReceipt[] {
+  return otherReceipts ? blocks.flatMap((block) => fleet.background.receiptsIn(block)) : []
 }
 
 /** @param opened the sets whose records are wanted in any case */

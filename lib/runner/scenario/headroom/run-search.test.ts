@@ -145,6 +145,7 @@ test('an overload ends at once with its fault', async () => {
 
 test('a database that does not carry the stated rate gets no more', async () => {
   const found = await searchOn(carries(290))
+  expect(Math.max(...ratesOf(found.seconds))).toBe(300)
   expect(found.orders).toEqual([])
   expect(found.search.untilNs).toBe(found.search.fromNs)
   expect(headroomSentences(found).join(' ')).toMatch(
