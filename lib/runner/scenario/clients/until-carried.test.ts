@@ -85,6 +85,43 @@ test.for([
   )
 })
 
+/** A server at its limit answers for 3 s, and then no more. */
+function collapse(busy: BusySpan[], cores = 0.149) {
+  const logged = Array.from({ length: 40 }, (_, second) => ({
+    zone: 'a',
+    kind: 'insert',
+    outcome: second < 3 ? 'ok' : 'info',
+    dueNs: second * 1e9,
+    sentNs: second * 1e9,
+    doneNs: (second + 0.5) * 1e9,
+  }))
+  const timeline = { span: (_kind: string, _step: object, work: () => Promise<void>) => work() }
+  const clients = {
+    context: { run: { timeline, options: {} }, state: {}, faultState: { caused: [] } },
+    nowNs: () => 40e9,
+    recordsSoFar: () => logged,
+    loadFacts: {
+      statedRate: 900,
+      busy,
+      background: logged.map((one) => ({ ...one, count: 899 })),
+      servers: [{ ...THROTTLED, used: { ...used, cores } }],
+    },
+  }
+  return untilCarried(Object.create(clients), async () => undefined).catch((error: Error) => error)
+}
+
+test('a collapse fails a rate only if the machine had CPU time to spare', async () => {
+  expect(await collapse([])).toMatchObject({ name: 'AvailabilityError' })
+  expect(await collapse([{ of: 'host', fromNs: 0, untilNs: 40e9 }])).toMatchObject({
+    name: 'InconclusiveError',
+    message: expect.stringContaining("That was while the lab's machine had no CPU time to spare"),
+  })
+})
+
+test('a database that has answered before is not taken for a wrong address', async () => {
+  expect(await collapse([], 0.05)).toMatchObject({ hint: expect.stringMatching(/^Lower the rate/) })
+})
+
 /** The database keeps up for 40 s, is slow until the given second, and keeps up again. Each wait for steady service takes 70 s. */
 function keepUpBriefly({ slowUntil = Infinity, cores = 0.149, owned = true, isSteady = true }) {
   let second = 40

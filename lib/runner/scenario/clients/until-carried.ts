@@ -160,16 +160,16 @@ function notCarried(clients: RunningClients, offered: number, seen: Seen): Error
       },
     )
   }
-  const bottleneck = served.length > 0 && bottleneckIn(clients.loadFacts.busy, seen)
+  const wasReached = all.some(({ outcome }) => outcome === 'ok')
+  const bottleneck = wasReached && bottleneckIn(clients.loadFacts.busy, seen)
   if (bottleneck)
     return new InconclusiveError(
       `The clients got answers to ${figures}${details}. That was while ${bottleneckText(bottleneck)}`,
     )
   return new InconclusiveError(sentences.join(' '), {
-    hint:
-      served.length === 0
-        ? 'Check the settings writesTo and readsFrom.'
-        : `Lower the rate, or give the servers more CPU or faster volumes. If they are idle, each write takes too long for the clients' connections: ${ownFile('docs/reference/clients.md')}`,
+    hint: wasReached
+      ? `Lower the rate, or give the servers more CPU or faster volumes. If they are idle, each write takes too long for the clients' connections: ${ownFile('docs/reference/clients.md')}`
+      : 'Check the settings writesTo and readsFrom.',
   })
 }
 
