@@ -55,7 +55,7 @@ const summary = {
 test('each declared fault has a row, and only the other zones count for its stop', () => {
   expect(closingViews(summary)).toMatchObject([
     {
-      text: 'The run injected 1 of 3 faults. Downtime is that of the clients in the other zones.',
+      text: 'The run injected 1 of 3 faults. Downtime is that of the clients in the spared zones.',
       rows: [
         {
           cells: [

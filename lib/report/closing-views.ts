@@ -137,7 +137,7 @@ function countText(rows: readonly FaultSummaryRow[]): string {
   const { length } = rows.filter(({ isInjected }) => isInjected)
   const faults = `${rows.length} ${rows.length === 1 ? 'fault' : 'faults'}`
   const whose = rows.some(({ hadClients }) => hadClients)
-    ? ' Downtime is that of the clients in the other zones.'
+    ? ' Downtime is that of the clients in the spared zones.'
     : ''
   return `The run injected ${length === rows.length ? faults : `${length} of ${faults}`}.${whose}`
 }

@@ -1,5 +1,7 @@
 import { expect, test } from 'vitest'
 import { faultSummary } from './fault-summary.ts'
+import { measuredFaults } from './measured-faults.ts'
+import { downtimeLines } from './overview-service.ts'
 
 const servedIn = (zone: string, badMs: number) => {
   const outage = { badMs, recovered: true, unsteadyMs: 0, failed: 1, slow: 0, errorRate: 0 }
@@ -16,4 +18,21 @@ test.for([
   expect(faultSummary([Object.create(result)])).toMatchObject([
     { hadClients: true, writeDowntime: { badMs } },
   ])
+})
+
+test('zones that were down at different times have the downtime that the goal counts', () => {
+  const fault = {
+    phases: [],
+    zones: [servedIn('b', 18_000), servedIn('c', 17_000)],
+    application: [servedIn('b', 20_000), servedIn('c', 20_000)],
+    sparedDowntimeMs: {
+      clients: { writes: 27_000, reads: 18_000 },
+      application: { writes: 20_000, reads: 31_000 },
+    },
+  }
+  const result = Object.create({ faults: ['zone-outage'], numbers: [fault] })
+  expect(faultSummary([result])).toMatchObject([{ longestStop: { badMs: 27_000 } }])
+  expect(downtimeLines(measuredFaults(result))[0]?.text).toBe(
+    'Writes were down for 27 s, and reads were down for 18 s. In the application, writes were down for 20 s, and reads were down for 31 s.',
+  )
 })

@@ -21,7 +21,7 @@ export interface FaultSummaryRow {
   readonly lastedMs?: number
   readonly hadClients: boolean
   readonly writes?: { readonly lost: number; readonly acknowledged: number }
-  /** The longest downtime of writes, and that of reads, among the clients in the other zones. */
+  /** The downtime of writes, and that of reads, in the spared zones together. */
   readonly writeDowntime?: Downtime
   readonly readDowntime?: Downtime
   /** The longer of the two, if operations without a record count as failed. */
@@ -55,12 +55,18 @@ export function faultSummary(results: readonly ScenarioResult[]): FaultSummaryRo
   })
 }
 
-export function measured(numbers: FaultNumbers): Omit<FaultSummaryRow, 'scenario' | 'outcome'> {
+/** @param of whose downtime it tells */
+export function measured(
+  numbers: FaultNumbers,
+  of: 'clients' | 'application' = numbers.zones.length > 0 ? 'clients' : 'application',
+): Omit<FaultSummaryRow, 'scenario' | 'outcome'> {
   const { injected = [], rpo, phases, recovery } = numbers
   const hit = injected.flatMap(({ zones }) => zones)
-  const clients = numbers.zones.length > 0 ? numbers.zones : (numbers.application ?? [])
+  const clients = of === 'clients' ? numbers.zones : (numbers.application ?? [])
   const others = clients.filter(({ zone }) => !hit.includes(zone))
-  const [writeDowntime, readDowntime] = [downtimeOf(others, 'writes'), downtimeOf(others, 'reads')]
+  const [writeDowntime, readDowntime] = (['writes', 'reads'] as const).map((kind) =>
+    together(downtimeOf(others, kind), numbers.sparedDowntimeMs?.[of]?.[kind]),
+  )
   const stops = others.flatMap(({ outages }) => (outages ? [outages.writes, outages.reads] : []))
   const healed = injected.filter(({ name }) => lastsUntilHealed(name))
   const lengths = (healed.length > 0 ? healed : injected).flatMap(({ lastedMs }) => lastedMs ?? [])
@@ -78,11 +84,17 @@ export function measured(numbers: FaultNumbers): Omit<FaultSummaryRow, 'scenario
     ...(readDowntime && { readDowntime }),
     ...(stops.length > 0 && {
       longestStop: {
-        badMs: Math.max(...stops.map(({ badMs }) => badMs)),
+        badMs: Math.max(...[...stops, writeDowntime, readDowntime].map((one) => one?.badMs ?? 0)),
         recovered: stops.every(({ recovered }) => recovered),
       },
     }),
     ...(whole && { wholeAfterMs: whole.atMs }),
     ...(recovery && { recovery }),
   }
+}
+
+/** Zones that were down at different times add up. The results of earlier releases have only the longest of them. */
+function together(longest: Downtime | undefined, judgedMs = 0): Downtime | undefined {
+  if (judgedMs <= (longest?.badMs ?? 0)) return longest
+  return { badMs: judgedMs, recovered: longest?.recovered ?? false }
 }

@@ -60,8 +60,8 @@ export function measuredFaults(result: ScenarioResult): MeasuredFault[] {
 
 function ofScenario(name: string, fault: FaultNumbers): MeasuredFault {
   const { writeDowntime, readDowntime, wholeAfterMs } = measured(fault)
-  const ofApplication = fault.zones.length > 0 && fault.application
-  const application = ofApplication ? measured({ ...fault, zones: ofApplication }) : undefined
+  const application =
+    fault.zones.length > 0 && fault.application ? measured(fault, 'application') : undefined
   return {
     name,
     database: { writes: writeDowntime, reads: readDowntime },

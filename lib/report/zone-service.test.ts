@@ -43,6 +43,21 @@ describe('the service of a zone', () => {
     expect(outages).toMatchObject({ writes: { badMs: 6000, recovered: true }, reads: { badMs: 0 } })
   })
 
+  it('has no bad second for operations that were due before the fault, as for the judge', () => {
+    const running = [9700, 9800, 9900].map((dueMs): ServedOperation => ({
+      dueMs,
+      doneMs: 12_000,
+      outcome: 'info',
+    }))
+    const { outages } = serve([
+      ...load(0, 11),
+      ...running,
+      ...load(11, 39, 'fail'),
+      ...load(39, 60),
+    ])
+    expect(outages?.writes.badMs).toBe(28_000)
+  })
+
   it('was never out where nothing failed, however long something took', () => {
     expect(serve([...load(0, 20), ...load(20, 21, 'ok', 7000), ...load(27, 60)])).toEqual({
       zone: 'a',

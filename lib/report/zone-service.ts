@@ -77,7 +77,7 @@ interface Outage {
  * a client while another doesn't answer it. A gap begins when the next operation after an
  * acknowledgement was due, and ends with the next acknowledgement. Operations that were running at
  * the injection wait from then on. If they failed, they are part of an outage, but they don't count
- * as due.
+ * as due, nor for the bad seconds, which must be those that the judge finds.
  */
 export function zoneService(
   { zone, operations, clockUncertaintyMs }: ZoneOperations,
@@ -108,7 +108,7 @@ export function zoneService(
   const knownMs = Math.max(steadyMs + SETTLED_MS, lastRecordMs)
   const endMs = Math.min(untilMs, knownMs, lastOfLoad?.dueMs ?? fromMs)
   const downtimeIf = (hasFailed: (operation: ServedOperation) => boolean): BadSeconds => ({
-    outages: badSecondsOf(waiting, hasFailed, fromMs, endMs),
+    outages: badSecondsOf(operations, hasFailed, fromMs, endMs),
     ...(healMs !== undefined && {
       outagesAfterHeal: badSecondsOf(waiting, hasFailed, healMs, endMs),
     }),
@@ -125,7 +125,7 @@ export function zoneService(
   })
   // The checks judge steadiness only from when everything is back, and so must the figure beside them.
   const atEnd = badSecondsOf(
-    waiting,
+    operations,
     hasFailedAtMost,
     Math.max(fromMs, Math.floor(endMs) - SETTLED_MS - 1),
     endMs,

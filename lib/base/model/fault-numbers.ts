@@ -263,6 +263,8 @@ const injectedFaultSchema = z.object({
 })
 export type InjectedFault = z.infer<typeof injectedFaultSchema>
 
+const badMsSchema = z.object({ writes: z.number(), reads: z.number() })
+
 /**
  * The effects of one fault. All times are of the run's clock. Events that did not happen, and
  * values that were not measured, are absent.
@@ -282,6 +284,13 @@ export const faultNumbersSchema = z.object({
    * not seen to end. Absent in trials, without clients, and before 0.9.0.
    */
   downtimeAtMostMs: z.number().nullable().exactOptional(),
+  /**
+   * The downtime that the records of each group of clients prove, as the goal `rto` counts it: a second is bad
+   * if it is bad in any spared zone. Absent in trials, and before 0.9.0.
+   */
+  sparedDowntimeMs: z
+    .object({ clients: badMsSchema.exactOptional(), application: badMsSchema.exactOptional() })
+    .exactOptional(),
   /** That of its last heal. Absent before 0.8.0, and if it was not measured. */
   catchUp: catchUpSchema.exactOptional(),
   /** Set if `underLoad` has held it. */

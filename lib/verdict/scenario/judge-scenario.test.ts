@@ -180,6 +180,10 @@ test("each fault's numbers get the figures that were judged", () => {
     {
       ...numbers[1],
       downtimeAtMostMs: 10_000,
+      sparedDowntimeMs: {
+        clients: { writes: 10_000, reads: 10_000 },
+        application: { writes: 30_000, reads: 30_000 },
+      },
       load: expect.objectContaining({ zones: ['b', 'c'], failoverMs: 10_000, servedPerSecond: 20 }),
     },
     numbers[2],
