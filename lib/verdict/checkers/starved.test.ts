@@ -37,18 +37,13 @@ test('a starved client excuses no outage that lasts beyond its stall', () => {
 test.for([
   ['a service that has stopped', undefined, 11, 22],
   ['a short silence', undefined, 8, 0],
-  ['a collapse at a stated rate', 900, 31, 0],
+  ['a service that has stopped at a stated rate', 900, 31, 61],
+  ['a short silence at a stated rate', 900, 15, 0],
 ] as const)('a busy machine, and %s', ([, statedRate, until, failures]) => {
   const busy = [{ of: 'host', fromNs: 0, untilNs: 31 * SECOND } as const]
   const history = [...load('a', refused(0, until)), ...load('b')]
   const { better } = casesOf(loadOf(history, { busy, ...(statedRate && { statedRate }) }))
   expect(better[0]?.logged.filter(({ outcome }) => outcome !== 'ok')).toHaveLength(failures)
-})
-
-test('at a stated rate, a service that stays down when the machine is idle again is not excused', () => {
-  const busy = [{ of: 'host', fromNs: 0, untilNs: 20 * SECOND } as const]
-  const { better } = casesOf(loadOf(load('a', refused(0, 30)), { busy, statedRate: 900 }))
-  expect(better[0]?.logged.filter(({ outcome }) => outcome !== 'ok')).toHaveLength(20)
 })
 
 test.for([

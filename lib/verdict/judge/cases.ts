@@ -34,11 +34,8 @@ type Operation = Pick<OperationRecord, 'zone' | 'kind' | 'outcome' | 'dueNs' | '
 
 /** A client doesn't wait for answers before it sends, so only its own machine can make it this late. */
 const LATE_NS = 5e8
-/**
- * Even a busy machine gives an answer now and then. After so long without any, the service has stopped. But
- * a stated rate goes on whatever the answers, so its backlog can silence a server that lacks CPU time.
- */
-const STOPPED_NS = { busy: 10e9, stalled: 30e9 } as const
+/** Even a busy machine gives an answer now and then. After so long without any, the service has stopped. */
+const STOPPED_NS = { short: 10e9, long: 30e9 } as const
 
 const known = new WeakMap<LoadRecord, Cases>()
 
@@ -81,8 +78,8 @@ function makeCases({ logged: all, background: counted, busy, statedRate }: LoadR
     const isExcused = (one: Operation): boolean => {
       const due = { fromNs: one.dueNs, untilNs: one.dueNs + 1 }
       return (
-        (stalled(one.zone)(due) > 0 && ofAll(one) < STOPPED_NS.stalled) ||
-        (busyNs(due) > 0 && (statedRate !== undefined || ofZone(one) < STOPPED_NS.busy))
+        (stalled(one.zone)(due) > 0 && ofAll(one) < STOPPED_NS.long) ||
+        (busyNs(due) > 0 && ofZone(one) < STOPPED_NS[statedRate === undefined ? 'short' : 'long'])
       )
     }
     const relieved = <One extends Operation>(one: One): One => {

@@ -177,7 +177,13 @@ function notCarried(clients: RunningClients, offered: number, seen: Seen): Error
 function isTooMuch(clients: RunningClients, seen: Seen): boolean {
   const { run, faultState } = clients.context
   const load = { ...clients.loadFacts, logged: clients.recordsSoFar() }
-  const late: Figure = (one) => shareIn([...one.logged, ...one.background], seen, isLate)
+  // Nothing is broken yet, so even a long silence in busy time is only the backlog of the rate.
+  const late: Figure = ({ logged, background, excusedNs }) =>
+    shareIn(
+      [...logged, ...background],
+      seen,
+      (one) => isLate(one) && excusedNs({ fromNs: one.dueNs, untilNs: one.dueNs + 1 }) === 0,
+    )
   return (
     !run.options.accept?.includes(LOAD_NOT_CARRIED) &&
     !faultState.caused.some(({ awaitsHeal }) => awaitsHeal) &&
