@@ -25,14 +25,14 @@ test('zones that were down at different times have the downtime that the goal co
     phases: [],
     zones: [servedIn('b', 18_000), servedIn('c', 17_000)],
     application: [servedIn('b', 20_000), servedIn('c', 20_000)],
-    sparedDowntimeMs: {
-      clients: { writes: 27_000, reads: 18_000 },
-      application: { writes: 20_000, reads: 31_000 },
+    judgedDowntime: {
+      clients: { writes: { badMs: 27_000, recovered: true } },
+      application: { reads: { badMs: 31_000, recovered: false } },
     },
   }
   const result = Object.create({ faults: ['zone-outage'], numbers: [fault] })
   expect(faultSummary([result])).toMatchObject([{ longestStop: { badMs: 27_000 } }])
   expect(downtimeLines(measuredFaults(result))[0]?.text).toBe(
-    'Writes were down for 27 s, and reads were down for 18 s. In the application, writes were down for 20 s, and reads were down for 31 s.',
+    'Writes were down for 27 s, and reads were down for 18 s. In the application, writes were down for 20 s, and reads were down for at least 31 s.',
   )
 })

@@ -65,9 +65,12 @@ export function measured(
   const clients = of === 'clients' ? numbers.zones : (numbers.application ?? [])
   const others = clients.filter(({ zone }) => !hit.includes(zone))
   const [writeDowntime, readDowntime] = (['writes', 'reads'] as const).map((kind) =>
-    together(downtimeOf(others, kind), numbers.sparedDowntimeMs?.[of]?.[kind]),
+    together(downtimeOf(others, kind), numbers.judgedDowntime?.[of][kind]),
   )
-  const stops = others.flatMap(({ outages }) => (outages ? [outages.writes, outages.reads] : []))
+  const stops = [
+    ...others.flatMap(({ outages }) => (outages ? [outages.writes, outages.reads] : [])),
+    ...Object.values(numbers.judgedDowntime?.[of] ?? {}),
+  ]
   const healed = injected.filter(({ name }) => lastsUntilHealed(name))
   const lengths = (healed.length > 0 ? healed : injected).flatMap(({ lastedMs }) => lastedMs ?? [])
   const whole = phases.find(({ phase }) => phase === 'steady-state')
@@ -84,7 +87,7 @@ export function measured(
     ...(readDowntime && { readDowntime }),
     ...(stops.length > 0 && {
       longestStop: {
-        badMs: Math.max(...[...stops, writeDowntime, readDowntime].map((one) => one?.badMs ?? 0)),
+        badMs: Math.max(...stops.map(({ badMs }) => badMs)),
         recovered: stops.every(({ recovered }) => recovered),
       },
     }),
@@ -94,7 +97,7 @@ export function measured(
 }
 
 /** Zones that were down at different times add up. The results of earlier releases have only the longest of them. */
-function together(longest: Downtime | undefined, judgedMs = 0): Downtime | undefined {
-  if (judgedMs <= (longest?.badMs ?? 0)) return longest
-  return { badMs: judgedMs, recovered: longest?.recovered ?? false }
+function together(longest: Downtime | undefined, judged?: Downtime): Downtime | undefined {
+  if (!judged) return longest
+  return { ...judged, recovered: judged.recovered && longest?.recovered !== false }
 }

@@ -263,7 +263,8 @@ const injectedFaultSchema = z.object({
 })
 export type InjectedFault = z.infer<typeof injectedFaultSchema>
 
-const badMsSchema = z.object({ writes: z.number(), reads: z.number() })
+const downtimeSchema = outageSchema.pick({ badMs: true, recovered: true }).exactOptional()
+const downtimesSchema = z.object({ writes: downtimeSchema, reads: downtimeSchema })
 
 /**
  * The effects of one fault. All times are of the run's clock. Events that did not happen, and
@@ -285,11 +286,11 @@ export const faultNumbersSchema = z.object({
    */
   downtimeAtMostMs: z.number().nullable().exactOptional(),
   /**
-   * The downtime that the records of each group of clients prove, as the goal `rto` counts it: a second is bad
-   * if it is bad in any spared zone. Absent in trials, and before 0.9.0.
+   * The kinds that had downtime, with a second that is bad in any spared zone counted once. It includes the time
+   * of a hold. Absent in trials, and before 0.9.0.
    */
-  sparedDowntimeMs: z
-    .object({ clients: badMsSchema.exactOptional(), application: badMsSchema.exactOptional() })
+  judgedDowntime: z
+    .object({ clients: downtimesSchema, application: downtimesSchema })
     .exactOptional(),
   /** That of its last heal. Absent before 0.8.0, and if it was not measured. */
   catchUp: catchUpSchema.exactOptional(),

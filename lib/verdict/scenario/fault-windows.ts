@@ -16,8 +16,8 @@ export interface FaultWindow extends Span {
   readonly downtime: Readonly<Record<OperationGroup, readonly DowntimeScope[]>>
   /** The zones that the fault has spared. */
   readonly spared: readonly string[]
-  /** Their downtime, if no outage is expected. */
-  readonly ofSpared: DowntimeScope
+  /** The downtime of each zone until a fault hits it, if no outage is expected. */
+  readonly ofServed: DowntimeScope
   /** For the p99 and the rate. Operations that may be down until the heal have a scope from the heal. */
   readonly loads: readonly (LoadScope & Window)[]
   /** The whole load until the heal, for the figures that results print. */
@@ -104,7 +104,7 @@ function windowOf(
     ...whole,
     downtime: { writes: downtimeOf('writes'), reads: downtimeOf('reads') },
     spared,
-    ofSpared: scopeOf(spared, isHeld),
+    ofServed: scopeOf(served.zones, isHeld),
     loads: loads.filter(({ zones }) => GROUPS.some((kind) => zones[kind].length > 0)),
     untilHeal,
     takesServers: active.some(({ name }) => ['zone', 'nodes'].includes(declarationOf(name).breaks)),

@@ -180,9 +180,9 @@ test("each fault's numbers get the figures that were judged", () => {
     {
       ...numbers[1],
       downtimeAtMostMs: 10_000,
-      sparedDowntimeMs: {
-        clients: { writes: 10_000, reads: 10_000 },
-        application: { writes: 30_000, reads: 30_000 },
+      judgedDowntime: {
+        clients: expect.objectContaining({ writes: { badMs: 10_000, recovered: true } }),
+        application: expect.objectContaining({ writes: { badMs: 30_000, recovered: true } }),
       },
       load: expect.objectContaining({ zones: ['b', 'c'], failoverMs: 10_000, servedPerSecond: 20 }),
     },

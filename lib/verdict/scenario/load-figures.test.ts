@@ -8,7 +8,7 @@ import {
   writesIn,
 } from '../testing/small-load.ts'
 import { withLoadFigures } from './load-figures.ts'
-import type { ScenarioLoad } from './record.ts'
+import type { LoadFault, ScenarioLoad } from './record.ts'
 
 function loadWith(outage: Stretch, more?: Partial<ScenarioLoad>): ScenarioLoad {
   const logged = writesIn('b', 60, outage).flatMap((one) => [
@@ -35,7 +35,8 @@ test('only the fault that the clients saw gets their figures', () => {
 test("an application's clients give a fault only their own downtime", () => {
   const [fault] = figuresOf([10_000], loadWith([10, 14, FAILED], { subject: 'application' }))
   expect(fault).not.toHaveProperty('downtimeAtMostMs')
-  expect(fault?.sparedDowntimeMs).toEqual({ application: { writes: 4000, reads: 4000 } })
+  const down = { badMs: 4000, recovered: true }
+  expect(fault?.judgedDowntime).toEqual({ clients: {}, application: { writes: down, reads: down } })
 })
 
 test('a downtime that only the heal has ended has no upper bound', () => {
@@ -44,12 +45,57 @@ test('a downtime that only the heal has ended has no upper bound', () => {
   ])
 })
 
-test('spared zones that were down at different times add up, and a dead client adds nothing', () => {
-  const logged = [
-    ...writesIn('b', 60, [10, 14, FAILED]),
-    ...writesIn('c', 60, [13, 18, FAILED], [20, 23, UNRECORDED]),
-  ]
-  expect(figuresOf([10_000], minuteUnder([faultIn('a', 10, 30)], logged))).toMatchObject([
-    { sparedDowntimeMs: { clients: { writes: 8000, reads: 0 } } },
-  ])
+const under = (faults: readonly LoadFault[], inB: Stretch[], inC: Stretch[] = []) =>
+  minuteUnder(faults, [...writesIn('b', 60, ...inB), ...writesIn('c', 60, ...inC)])
+const LOST = [faultIn('a', 10, 30)]
+
+test.for<[string, ScenarioLoad[], number, boolean]>([
+  [
+    'zones that were down at different times add up',
+    [under(LOST, [[10, 14, FAILED]], [[13, 18, FAILED]])],
+    8000,
+    true,
+  ],
+  [
+    'a dead client makes it a lower bound',
+    [under(LOST, [[10, 14, FAILED]], [[20, 23, UNRECORDED]])],
+    4000,
+    false,
+  ],
+  ['an outage that the heal has ended is over', [under(LOST, [[10, 31, FAILED]])], 21_000, true],
+  [
+    'an outage that lasts until the load ends is not',
+    [under(LOST, [[10, 60, FAILED]])],
+    50_000,
+    false,
+  ],
+  ['the worst of two loads counts', [under(LOST, [[10, 14, FAILED]]), under(LOST, [])], 4000, true],
+  [
+    'the worst of two faults counts',
+    [
+      under(
+        [faultIn('a', 10, 25), faultIn('a', 35, 50)],
+        [
+          [10, 16, FAILED],
+          [35, 39, FAILED],
+        ],
+      ),
+    ],
+    6000,
+    true,
+  ],
+  [
+    'a zone counts until a later fault hits it',
+    [under([faultIn('a', 10, 45), faultIn('b', 35, 44)], [[10, 20, FAILED]])],
+    10_000,
+    true,
+  ],
+])('the downtime of the numbers: %s', ([, loads, badMs, recovered]) => {
+  const [fault] = figuresOf([10_000], ...loads)
+  expect(fault?.judgedDowntime?.clients).toEqual({ writes: { badMs, recovered } })
+})
+
+test('a later load that saw no outage does not lower the bound on the downtime', () => {
+  const loads = [loadWith([10, 20, FAILED]), loadWith([0, 0, FAILED])]
+  expect(figuresOf([10_000], ...loads)).toMatchObject([{ downtimeAtMostMs: 10_000 }])
 })

@@ -1,8 +1,8 @@
-import type { FaultNumbers } from '../../base/model/fault-numbers.ts'
+import type { Downtime, FaultNumbers } from '../../base/model/fault-numbers.ts'
 import { DEFAULT_RTO_MS } from '../../base/model/zone-trial.ts'
 import { measureLoad } from '../checkers/carried-load.ts'
 import { headroomIn } from '../headroom/goal.ts'
-import { casesOf, type LoadRecord } from '../judge/cases.ts'
+import type { LoadRecord } from '../judge/cases.ts'
 import { GROUPS, type OperationGroup } from '../judge/operation-groups.ts'
 import { downtime } from '../judge/downtime.ts'
 import { measure } from '../judge/limit.ts'
@@ -34,24 +34,22 @@ export function withLoadFigures(
     const nextMs = numbers[at + 1]?.startedAtMs ?? Infinity
     const own = windows.filter(({ atMs }) => atMs >= fault.startedAtMs && atMs < nextMs)
     if (own.length === 0) return fault
-    const clients = own.findLast(({ subject }) => subject === 'clients')
-    const application = own.findLast(({ subject }) => subject === 'application')
-    return {
-      ...fault,
-      ...(clients && figuresOf(clients)),
-      sparedDowntimeMs: {
-        ...(clients && { clients: provenDowntimeMs(clients) }),
-        ...(application && { application: provenDowntimeMs(application) }),
-      },
-    }
+    const { clients = [], application = [] } = Object.groupBy(own, ({ subject }) => subject)
+    const judgedDowntime = { clients: worstOf(clients), application: worstOf(application) }
+    return { ...fault, ...figuresOf(clients), judgedDowntime }
   })
 }
 
-function figuresOf({ load, window }: Judged): Pick<FaultNumbers, 'load' | 'downtimeAtMostMs'> {
-  const carried = measureLoad(load, window.untilHeal, window.takesServers)
-  const headroom = headroomIn(load, window)
+/** One entry of the numbers may span several faults, and several loads. */
+function figuresOf(all: readonly Judged[]): Pick<FaultNumbers, 'load' | 'downtimeAtMostMs'> {
+  const last = all.at(-1)
+  if (!last) return {}
+  const carried = measureLoad(last.load, last.window.untilHeal, last.window.takesServers)
+  const headroom = headroomIn(last.load, last.window)
   const worstMs = Math.max(
-    ...GROUPS.map((kind) => measure(load, downtime(window.ofSpared, kind)).worst),
+    ...all.flatMap(({ load, window }) =>
+      GROUPS.map((kind) => measure(load, downtime(window.ofServed, kind)).worst),
+    ),
   )
   return {
     ...(carried && { load: { ...carried, ...(headroom && { headroom }) } }),
@@ -59,8 +57,25 @@ function figuresOf({ load, window }: Judged): Pick<FaultNumbers, 'load' | 'downt
   }
 }
 
-function provenDowntimeMs({ load, window }: Judged): Record<OperationGroup, number> {
-  const badMs = (kind: OperationGroup): number =>
-    downtime(window.ofSpared, kind)(casesOf(load).recorded).outage.badMs
-  return { writes: badMs('writes'), reads: badMs('reads') }
+/** The longest downtime of each kind that had any. */
+function worstOf(all: readonly Judged[]): Partial<Record<OperationGroup, Downtime>> {
+  const worst: Partial<Record<OperationGroup, Downtime>> = {}
+  for (const kind of GROUPS) {
+    const each = all.map((one) => provenDowntime(one, kind)).filter(({ badMs }) => badMs > 0)
+    if (each.length === 0) continue
+    worst[kind] = {
+      badMs: Math.max(...each.map(({ badMs }) => badMs)),
+      recovered: each.every(({ recovered }) => recovered),
+    }
+  }
+  return worst
+}
+
+/** What the records prove is only a lower bound if some are missing. An outage that the heal has ended is over. */
+function provenDowntime({ load, window }: Judged, kind: OperationGroup): Downtime {
+  const { ofServed } = window
+  const endings = ofServed.endings.filter(({ untilNs }) => untilNs === ofServed.untilNs)
+  const { seen, recorded } = measure(load, downtime({ ...ofServed, endings }, kind))
+  const { badMs } = recorded.outage
+  return { badMs, recovered: seen.outage.recovered && seen.outage.badMs === badMs }
 }
