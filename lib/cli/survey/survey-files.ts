@@ -11,7 +11,7 @@ import {
   type SourceObject,
   type Unapplied,
 } from '../../cluster/manifests/repository/source.ts'
-import { textsIn } from '../../cluster/manifests/without-nulls.ts'
+import { isKubernetesOwn, textsIn } from '../../cluster/manifests/without-nulls.ts'
 import { PreflightError } from '../../base/model/errors.ts'
 import { tellOnce } from '../../runner/project/notices.ts'
 import { cleanLine } from '../../base/std/text.ts'
@@ -170,7 +170,9 @@ function surveySource(
     : ''
   const obstacles = new Map<string, string | undefined>()
   // What was not read counts as absent here, as it does for every rule. So it can't take a risk away.
+  // That includes custom resources, such as eksctl's file or a ServiceMonitor.
   const wasRead = ({ object, origin }: SourceObject): boolean =>
+    isKubernetesOwn(object.apiVersion) &&
     !isSops(object) &&
     !refused.some((one) => one.origin === origin && one.object.kind === object.kind)
   const databases = assessSubjects(

@@ -25,6 +25,8 @@ import type { KnownPool } from '../../discovery/topology/pool.ts'
 
 /** No rule reads these. */
 const WITHOUT_EFFECT = /^metadata\.name(space)?$|\.resources\./
+/** Where an operator sends its backups doesn't change its servers. */
+const OF_BACKUPS = /^spec\.backup\./
 
 /** @param objects its workloads, and the ConfigMaps that they name */
 export function unappliedOf(
@@ -32,7 +34,9 @@ export function unappliedOf(
   leftOut: readonly LeftOut[],
   objects: readonly SourceObject[],
 ): Unapplied[] {
-  const variables = objects.flatMap((one) => one.variables ?? [])
+  const variables = objects
+    .flatMap((one) => one.variables ?? [])
+    .filter(({ field }) => !OF_BACKUPS.test(field))
   const inNames = new Set(
     variables.filter(({ field }) => /^metadata\.name(space)?$/.test(field)).map(({ name }) => name),
   )

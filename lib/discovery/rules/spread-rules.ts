@@ -21,6 +21,7 @@ import {
   followsOtherPods,
   hasZonalVolume,
   missingMinDomains,
+  onlyPrefersZones,
   zoneConstraints,
 } from '../topology/spread.ts'
 import { zonesThatBreakQuorum } from './failover-rules.ts'
@@ -136,7 +137,9 @@ function whyLoose(subject: Subject): string {
     ? ', because a spread constraint with an empty selector counts no pods'
     : misspelt
       ? `, because nodes have no label ${misspelt}`
-      : ''
+      : members.some(onlyPrefersZones)
+        ? ', because their rule for zones is only a preference'
+        : ''
   return `Nothing keeps the pods of ${name} in different zones${why}. Where a zone has several nodes, they are spread only by luck.`
 }
 

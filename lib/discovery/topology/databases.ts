@@ -1,6 +1,6 @@
 import { derived, type Fact, guessed, isCertain, parsed } from '../../base/model/fact.ts'
 import { Configuration } from '../server-config/configuration.ts'
-import { identify, systemOfImage } from './catalog.ts'
+import { identify, isDatabaseKind, systemOfImage } from './catalog.ts'
 import type { Layout } from './layout.ts'
 import { outlineMode } from './outline-mode.ts'
 import type { Member, Part } from './parts.ts'
@@ -68,9 +68,11 @@ export function databasesOf(around: Surroundings): Database[] {
       system?.groupOf?.(around.configOf(part)),
     ]
   })
-  const byName = join(byService, ({ system, parts: [{ name, kind }] }) =>
-    system ? [name.replace(ROLE, '')] : [name, kind],
-  )
+  const byName = join(byService, ({ system, isWitness, parts: [{ name, kind }] }) => {
+    if (!system) return [name, kind]
+    // An operator's object describes a whole database, so the end of its name is no role.
+    return [isDatabaseKind(kind) && !isWitness ? name : name.replace(ROLE, '')]
+  })
   return [...Map.groupBy(byName, scopeOf).values()]
     .map((groups) => joinMembers(groups, around))
     .map((groups) => joinShards(groups))

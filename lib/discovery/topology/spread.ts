@@ -1,4 +1,5 @@
 import type { V1TopologySpreadConstraint } from '@kubernetes/client-node'
+import { listAt, textAt } from '../../base/std/fields.ts'
 import { claimsOf } from '../../cluster/kube/pod-state.ts'
 import { isZoneOrIdKey } from '../../cluster/kube/volume-affinity.ts'
 import { countAllowedZones } from './allowed-zones.ts'
@@ -14,6 +15,22 @@ export function zoneConstraints({ template }: Member): V1TopologySpreadConstrain
   return (template.spec?.topologySpreadConstraints ?? []).filter(
     ({ topologyKey, whenUnsatisfiable }) =>
       isZoneOrIdKey(topologyKey) && whenUnsatisfiable === 'DoNotSchedule',
+  )
+}
+
+/** Whether a pod has a rule for zones, but only one that the scheduler may break. */
+export function onlyPrefersZones(member: Member): boolean {
+  const { spec } = member.template
+  const keys = [
+    ...(spec?.topologySpreadConstraints ?? []).map(({ topologyKey }) => topologyKey),
+    ...listAt(
+      spec,
+      'affinity.podAntiAffinity.preferredDuringSchedulingIgnoredDuringExecution',
+    ).flatMap((term) => textAt(term, 'podAffinityTerm.topologyKey') ?? []),
+  ]
+  return (
+    zoneConstraints(member).length + zoneAntiAffinity(member).length === 0 &&
+    keys.some(isZoneOrIdKey)
   )
 }
 

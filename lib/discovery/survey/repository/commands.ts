@@ -14,7 +14,7 @@ const HARMLESS_PROGRAMS = [
 /** A title, a key without a value, a client's setting, or a manifest in a list of files. */
 const HARMLESS_LINE =
   /^\W*(name: *\S+ +\S|(?!\w*node)[\w-]+:$|(export +)?[\w.-]*(description|hosts?|hostname|user|username|password|driver|image|engine)\W*[:=] *\S+$|([\w-]+: *)?[\w./*'"-]+\.ya?ml\W*$)/i
-const EXEC = /^(?:kubectl|oc)\b.*? exec .*? -- +(\S+)(.*)/
+const EXEC = /^(?:kubectl|oc)\b.*? exec .*? -- +(\S+)(.*)/i
 const REDIRECTION = /> *(?!\/dev\/null|\$null)[\w$"'./]/
 
 /** The commands of a script, or the lines of another file. */
