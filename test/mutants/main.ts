@@ -68,10 +68,10 @@ const ofParts = [
   'test/matchers/',
 ]
 const own = tests.filter((test) => mutants.has(test.replace('.test.ts', '.ts')))
-/** The quick tests come first, and then each source's own, so that the others have few mutants left to try. */
+/** Each source's own tests come first, and then the quick ones, so that the others have few mutants left to try. */
 const rounds = [
-  { scope: 'quick', paths: ofParts },
   { scope: 'own', paths: own },
+  { scope: 'quick', paths: ofParts },
   { scope: 'all', paths: ofParts },
   { scope: 'all', paths: [...ofWholeTrials, 'lib/runner/scenario/zone-test/', 'test/replays/'] },
 ]
