@@ -15,8 +15,8 @@ const VERDICT = [
   'lib/verdict/**/*.ts',
   'lib/**/plan-trial{,.test}.ts',
   'lib/runner/scenario/headroom/*.ts',
-  'lib/runner/scenario/clients/{under-load,hold,record-load,spared-zones}.ts',
-  'lib/runner/scenario/zone-test/steady-service.ts',
+  'lib/runner/scenario/clients/{under-load,hold,record-load,spared-zones}{,.test}.ts',
+  'lib/runner/scenario/zone-test/steady-service{,.test}.ts',
   'lib/runner/worker/conduct.ts',
   'lib/runner/scenario/faults/hold-time.ts',
   'lib/runner/scenario/faults/{fault-reach,server-catch-up,catch-up-watch}{,.test}.ts',
@@ -68,10 +68,11 @@ const ofParts = [
   'test/matchers/',
 ]
 const own = tests.filter((test) => mutants.has(test.replace('.test.ts', '.ts')))
-/** Each source's own tests come first, and then the quick ones, so that the others have few mutants left to try. */
+/** Each source's own tests come first, then the quick ones, and then those of its folder. So the slowest have few mutants left to try. */
 const rounds = [
   { scope: 'own', paths: own },
   { scope: 'quick', paths: ofParts },
+  { scope: 'folder', paths: [...tests, 'lib/runner/worker/', 'lib/runner/scenario/zone-test/'] },
   { scope: 'all', paths: ofParts },
   { scope: 'all', paths: [...ofWholeTrials, 'lib/runner/scenario/zone-test/', 'test/replays/'] },
 ]

@@ -1,4 +1,5 @@
 import { appendFileSync, readFileSync } from 'node:fs'
+import { dirname } from 'node:path'
 import { configureGlobal } from 'fast-check'
 import { afterEach, beforeEach, TestRunner } from 'vitest'
 
@@ -49,7 +50,9 @@ afterEach(async ({ task }) => {
   // The other workers write to this file too.
   const killed = new Set(readFileSync(killedFile, 'utf8').split('\n'))
   const repeat = TestRunner.getTestFn(task)
-  const prefix = scope === 'own' ? task.file.name.replace('.test.ts', '.ts') : ''
+  const { name } = task.file
+  const prefix =
+    scope === 'own' ? name.replace('.test.ts', '.ts') : scope === 'folder' ? dirname(name) : ''
   const noticed: string[] = []
   maxSteps = 100 * steps + 1e6
   for (const id of [...touched].filter((one) => one.startsWith(prefix) && !killed.has(one))) {

@@ -4,7 +4,14 @@ import { zonesFor } from '../judge/carried.ts'
 import type { DowntimeScope } from '../judge/downtime.ts'
 import { MAY_BE_HIDDEN } from '../judge/own-trouble.ts'
 import { S } from '../testing/made-up-load.ts'
-import { FAILED, seconds, UNRECORDED, writeAt, writesIn } from '../testing/small-load.ts'
+import {
+  FAILED,
+  seconds,
+  type Stretch,
+  UNRECORDED,
+  writeAt,
+  writesIn,
+} from '../testing/small-load.ts'
 import { checkDowntime, checkP99, checkRate } from './limits.ts'
 import { loadOf } from './testing/records.ts'
 
@@ -80,4 +87,47 @@ test('A doubt about the load names the lost clients of writes and of reads', () 
   const found = checkRate(load, { ...SPAN, zones: { writes: ['a'], reads: ['b'] } }, DURING)
   expect(found.verdict).toBe('unknown')
   expect(found.text).toContain('Service in a and b was not measured')
+})
+
+test.for([
+  [{ limitCores: 1 }, [], 'true'],
+  [{ requestCores: 0.1 }, [], 'unknown'],
+  [{ requestCores: 0.1 }, [[20, 30, FAILED]], 'false'],
+] as const)(
+  'On the lab, a rate with a server that has %j and the errors %j is %s',
+  ([allowed, errors, verdict]) => {
+    const used = { cores: 0.5, periods: 0, throttled: 0, bytes: 0 }
+    const servers = [{ pod: 'db-0', zone: 'a', ...SPAN, used, ...allowed }]
+    const load = loadOf(writesIn('a', 30, ...errors), { statedRate: 4, sharesCores: true, servers })
+    expect(checkRate(load, LOAD, DURING).verdict).toBe(verdict)
+  },
+)
+
+test.for([
+  [1000, {}, 'true'],
+  [500, {}, 'unknown'],
+  [500, FAILED, 'false'],
+] as const)(
+  "A rate is proven only if a lost zone's 1,000 a second were sent: %i with %j is %s",
+  ([count, more, verdict]) => {
+    const background = Array.from({ length: 30 }, (_, at) => [
+      { ...writeAt(at), count: 1000 },
+      { ...writeAt(at, 2, more), forZone: 'b', count },
+    ]).flat()
+    expect(checkRate(loadOf([], { statedRate: 2000, background }), LOAD, DURING).verdict).toBe(
+      verdict,
+    )
+  },
+)
+
+test('A downtime that a dead client hides is a lower bound, or else not measured', () => {
+  const valueOf = (...errors: Stretch[]) => {
+    const load = loadOf(writesIn('a', 30, [15, 22, UNRECORDED], ...errors))
+    return checkDowntime(load, [DOWNTIME], 'writes', 5000)[0]?.measures
+  }
+  expect([valueOf(), valueOf([5, 7, FAILED])]).toEqual([
+    [expect.objectContaining({ value: 'not measured' })],
+    [expect.objectContaining({ value: 'at least 2.0 s' })],
+  ])
+  expect(valueOf()?.[0]).not.toHaveProperty('holds')
 })

@@ -96,3 +96,31 @@ test('the quick test passes only sets that the full one passes, and most of thos
   expect(wronglyPassed.slice(0, 1)).toEqual([])
   expect(counts.plain).toBeGreaterThan(0.6 * counts.sound)
 })
+
+/** A set whose inserts were acknowledged at once, and whose last read has these ids. */
+function setOf(ids: readonly number[], found: readonly number[]): NumberedSet {
+  const last = { dueNs: LAST_READS_NS, sentNs: LAST_READS_NS, doneNs: LAST_READS_NS + 1 }
+  return {
+    ids: Float64Array.from(ids),
+    possibleNs: new Float64Array(ids.length),
+    acknowledgedNs: new Float64Array(ids.length),
+    reads: [{ isOk: true, latest: true, found, ...last }],
+  }
+}
+
+test('a set that is too large for the table needs a closer look', () => {
+  const options = { clockUncertaintyNs: 0, lastReadsNs: LAST_READS_NS }
+  const kept = [255, 256].map((length) => {
+    const ids = Array.from({ length }, (_, at) => at)
+    return plainlyKeptIn(setOf(ids, ids), options)
+  })
+  expect(kept).toEqual([255, undefined])
+})
+
+test('a set with an id twice is not judged by what the table still has of another set', () => {
+  const options = { clockUncertaintyNs: 0, lastReadsNs: LAST_READS_NS }
+  expect(plainlyKeptIn(setOf([1, 2], [1, 2]), options)).toBe(2)
+  const twice = { ...setOf([1, 1], [1]), acknowledgedNs: Float64Array.of(0, Infinity) }
+  expect(plainlyKeptIn(setOf([1, 2], [1]), options)).toBeUndefined()
+  expect(plainlyKeptIn(twice, options)).toBeUndefined()
+})

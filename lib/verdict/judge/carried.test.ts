@@ -139,3 +139,35 @@ test.for<[string, OperationRecord[], number]>([
 ])('%s', ([, operations, ms]) => {
   expect(latencyMs(operations, 0.5)).toBe(ms)
 })
+
+test('a zone that a later fault hits counts until then, and its background load may go on', () => {
+  const background = [{ ...writeAt(30), count: 10 }]
+  const load = loadOf(writesIn('a', 60), { background })
+  const leaving = [{ zone: 'a', untilNs: 20 * S }]
+  const lastDue = (more: Partial<LoadScope>) =>
+    sampleOf(load, { ...SCOPE, ...more })
+      .of(casesOf(load).seen)
+      .slice(-2)
+      .map(({ dueNs }) => dueNs / S)
+  expect(lastDue({ leaving })).toEqual([19.5, 19.75])
+  expect(lastDue({ logging: leaving })).toEqual([19.75, 30])
+})
+
+test('an outage that has broken its limit is no failover', () => {
+  expect(sampled(writesIn('a', 60, [10, 25, FAILED])).sample.failover).toBeUndefined()
+})
+
+test('the operations that the clients saw are sorted out only once', () => {
+  const { sample, seen } = sampled(writesIn('a', 60))
+  expect(sample.atWorst(seen)).toBe(sample.of(seen))
+})
+
+test('operations of the background load outside a scope stay out of its p99, whatever their latency', () => {
+  const background = [9, 30, 31].map((at) => ({
+    ...writeAt(at, at === 31 ? 500 : 2),
+    count: at === 9 ? 1e6 : 100,
+  }))
+  const load = loadOf([], { background })
+  const figure = p99(sampleOf(load, { ...SCOPE, ...seconds(9.5, 60) }), 'writes')
+  expect(figure(casesOf(load).seen).slowest).toMatchObject({ count: 200, ms: 500 })
+})

@@ -27,3 +27,21 @@ test.for<[string, Partial<OperationRecord>, number]>([
   const logged = withCpuToSpare([...writesIn('a', 30, [10, 25, FAILED]), ...between])
   expect(logged.filter(({ outcome }) => outcome !== 'ok')).toHaveLength(failures)
 })
+
+test('the background load of a pod that a fault has ended says nothing about the service', () => {
+  const background = [{ ...writeAt(0, 2, FAILED), count: 9, isHit: true as const }]
+  expect(casesOf(loadOf([], { background })).seen.background).toEqual([])
+})
+
+test('a background load without records is a trouble of ours', () => {
+  const background = [{ ...writeAt(0, 2, UNRECORDED), count: 9 }]
+  expect(casesOf(loadOf([], { background })).better).toMatchObject([{ trouble: 'unrecorded' }])
+})
+
+test('a client that stood still is no excuse if no zone got an answer for 30 s', () => {
+  const logged = writesIn('a', 50, [5, 45, FAILED]).map((one) =>
+    one.error ? { ...one, sentNs: 45 * S, doneNs: 46 * S } : one,
+  )
+  const [starved] = casesOf(loadOf(logged)).better
+  expect(starved?.logged.filter(({ outcome }) => outcome !== 'ok')).toHaveLength(160)
+})

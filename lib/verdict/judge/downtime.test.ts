@@ -67,3 +67,23 @@ describe('a zone whose heal lasts from 15 s to 20 s', () => {
     expect(countsFrom([[12, 30, UNRECORDED]], { endings })).toBe(20 * S)
   })
 })
+
+test('a stretch that may be short is open if it has any downtime', () => {
+  const short = { ...seconds(10, 13), steadyNs: STEADY_NS, mayBeShort: true }
+  const openWith = (...errors: Stretch[]) =>
+    measured(writesIn('a', 30, ...errors), { endings: [short] }).open
+  expect([openWith(), openWith([11, 12, FAILED])]).toEqual([[], [short]])
+})
+
+test('a scope has only the operations that were due in it', () => {
+  expect(loggedIn(writesIn('a', 45), SCOPE)).toHaveLength(80)
+})
+
+test.for<[string, Partial<OperationRecord>]>([
+  ['an answered read', { kind: 'read' }],
+  ['a write without an answer', { outcome: 'info' }],
+])('%s does not prove that a lost zone is back', ([, fields]) => {
+  const returned = [{ zone: 'b', healedNs: 20 * S }]
+  const [first] = loggedIn(writesIn('b', 30, [0, 20, fields]), { ...SCOPE, returned })
+  expect(first?.dueNs).toBe(20 * S)
+})

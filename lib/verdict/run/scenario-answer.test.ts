@@ -47,6 +47,23 @@ test.for<[string, NonNullable<ScenarioResult['numbers']>]>([
   ['took no zone away', []],
   ['took no zone away', [{ ...cordon, rpo }]],
   ['did not show that clients', [{ ...outage, zones: [] }]],
+  ['did not show that clients', [{ ...outage, zones: [], downtimeAtMostMs: 0 }]],
+  ['did not show that clients', [{ ...outage, downtimeAtMostMs: 151_000 }]],
+  ['did not show that clients', [{ ...outage, downtimeAtMostMs: null }]],
+  [
+    'did not show that clients',
+    [
+      {
+        ...outage,
+        zones: [
+          {
+            ...served,
+            outages: { reads: none, writes: { ...none, badMs: 1000, recovered: false } },
+          },
+        ],
+      },
+    ],
+  ],
   [
     'did not show that clients',
     [
