@@ -48,7 +48,7 @@ export const NOT_IN_CI: Readonly<Record<string, number>> = {
   'test/under-load/busy.alone.lab.test.ts': 230,
   'test/under-load/filled.alone.lab.test.ts': 230,
   'test/under-load/rate.alone.lab.test.ts': 220,
-  'tools/package.lab.test.ts': 220,
+  'tools/package.alone.lab.test.ts': 220,
 }
 
 /** Files of CI and of the long suites that take more or less than the usual time. */
