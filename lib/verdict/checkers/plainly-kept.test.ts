@@ -97,30 +97,23 @@ test('the quick test passes only sets that the full one passes, and most of thos
   expect(counts.plain).toBeGreaterThan(0.6 * counts.sound)
 })
 
-/** A set whose inserts were acknowledged at once, and whose last read has these ids. */
-function setOf(ids: readonly number[], found: readonly number[]): NumberedSet {
+/** Judges a set in which all inserts but the last were acknowledged, and were found by the last read. */
+function keptOf(ids: readonly number[]): number | undefined {
   const last = { dueNs: LAST_READS_NS, sentNs: LAST_READS_NS, doneNs: LAST_READS_NS + 1 }
-  return {
+  const set = {
     ids: Float64Array.from(ids),
     possibleNs: new Float64Array(ids.length),
-    acknowledgedNs: new Float64Array(ids.length),
-    reads: [{ isOk: true, latest: true, found, ...last }],
+    acknowledgedNs: new Float64Array(ids.length).fill(Infinity, -1),
+    reads: [{ isOk: true, latest: true, found: ids.slice(0, -1), ...last }],
   }
+  return plainlyKeptIn(set, { clockUncertaintyNs: 0, lastReadsNs: LAST_READS_NS })
 }
 
 test('a set that is too large for the table needs a closer look', () => {
-  const options = { clockUncertaintyNs: 0, lastReadsNs: LAST_READS_NS }
-  const kept = [255, 256].map((length) => {
-    const ids = Array.from({ length }, (_, at) => at)
-    return plainlyKeptIn(setOf(ids, ids), options)
-  })
-  expect(kept).toEqual([255, undefined])
+  const kept = [255, 256].map((length) => keptOf(Array.from({ length }, (_, at) => at)))
+  expect(kept).toEqual([254, undefined])
 })
 
 test('a set with an id twice is not judged by what the table still has of another set', () => {
-  const options = { clockUncertaintyNs: 0, lastReadsNs: LAST_READS_NS }
-  expect(plainlyKeptIn(setOf([1, 2], [1, 2]), options)).toBe(2)
-  const twice = { ...setOf([1, 1], [1]), acknowledgedNs: Float64Array.of(0, Infinity) }
-  expect(plainlyKeptIn(setOf([1, 2], [1]), options)).toBeUndefined()
-  expect(plainlyKeptIn(twice, options)).toBeUndefined()
+  expect([keptOf([1, 2]), keptOf([1, 1])]).toEqual([1, undefined])
 })
