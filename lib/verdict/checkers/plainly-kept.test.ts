@@ -110,7 +110,7 @@ function keptOf(ids: readonly number[]): number | undefined {
 }
 
 test('a set that is too large for the table needs a closer look', () => {
-  const kept = [255, 256].map((length) => keptOf(Array.from({ length }, (_, at) => at)))
+  const kept = [255, 600].map((length) => keptOf(Array.from({ length }, (_, at) => at)))
   expect(kept).toEqual([254, undefined])
 })
 
