@@ -2,7 +2,7 @@ import type { Downtime, FaultNumbers } from '../../base/model/fault-numbers.ts'
 import { DEFAULT_RTO_MS } from '../../base/model/zone-trial.ts'
 import { measureLoad } from '../checkers/carried-load.ts'
 import { headroomIn } from '../headroom/goal.ts'
-import type { LoadRecord } from '../judge/cases.ts'
+import { casesOf, type LoadRecord } from '../judge/cases.ts'
 import { GROUPS, type OperationGroup } from '../judge/operation-groups.ts'
 import { downtime } from '../judge/downtime.ts'
 import { measure } from '../judge/limit.ts'
@@ -75,7 +75,8 @@ function worstOf(all: readonly Judged[]): Partial<Record<OperationGroup, Downtim
 function provenDowntime({ load, window }: Judged, kind: OperationGroup): Downtime {
   const { ofServed } = window
   const endings = ofServed.endings.filter(({ untilNs }) => untilNs === ofServed.untilNs)
-  const { seen, recorded } = measure(load, downtime({ ...ofServed, endings }, kind))
-  const { badMs } = recorded.outage
-  return { badMs, recovered: seen.outage.recovered && seen.outage.badMs === badMs }
+  const figure = downtime({ ...ofServed, endings }, kind)
+  const { seen, recorded } = casesOf(load)
+  const [{ badMs }, atMost] = [figure(recorded).outage, figure(seen).outage]
+  return { badMs, recovered: atMost.recovered && atMost.badMs === badMs }
 }
