@@ -35,6 +35,12 @@ function mutate(id: string, replacement: boolean | readonly never[], value: unkn
 }
 Object.assign(globalThis, { mutate })
 
+function isInScope(id: string, test: string): boolean {
+  const [source = ''] = id.split(':')
+  if (scope === 'own') return source === test.replace('.test.ts', '.ts')
+  return scope !== 'folder' || dirname(source) === dirname(test)
+}
+
 // Each mutant meets the same cases, and nobody needs the smallest one that fails.
 configureGlobal({ seed: 1, endOnFailure: true })
 
@@ -50,12 +56,11 @@ afterEach(async ({ task }) => {
   // The other workers write to this file too.
   const killed = new Set(readFileSync(killedFile, 'utf8').split('\n'))
   const repeat = TestRunner.getTestFn(task)
-  const { name } = task.file
-  const prefix =
-    scope === 'own' ? name.replace('.test.ts', '.ts') : scope === 'folder' ? dirname(name) : ''
   const noticed: string[] = []
   maxSteps = 100 * steps + 1e6
-  for (const id of [...touched].filter((one) => one.startsWith(prefix) && !killed.has(one))) {
+  for (const id of [...touched].filter(
+    (one) => isInScope(one, task.file.name) && !killed.has(one),
+  )) {
     active = id
     steps = 0
     try {
