@@ -99,3 +99,11 @@ test('a later load that saw no outage does not lower the bound on the downtime',
   const loads = [loadWith([10, 20, FAILED]), loadWith([0, 0, FAILED])]
   expect(figuresOf([10_000], ...loads)).toMatchObject([{ downtimeAtMostMs: 10_000 }])
 })
+
+test('a later load does not hide the headroom that an earlier one has found', () => {
+  const headroom = { lostZones: ['a'], statedRate: 4, carriedPerSecond: 8, why: '', steps: [] }
+  const later = loadWith([10, 14, FAILED])
+  const searches = [{ fromNs: 20e9, untilNs: 22e9, headroom }]
+  const earlier = { ...later, load: { ...later.load, searches } }
+  expect(figuresOf([10_000], earlier, later)).toMatchObject([{ load: { headroom } }])
+})

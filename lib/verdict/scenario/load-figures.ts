@@ -45,7 +45,7 @@ function figuresOf(all: readonly Judged[]): Pick<FaultNumbers, 'load' | 'downtim
   const last = all.at(-1)
   if (!last) return {}
   const carried = measureLoad(last.load, last.window.untilHeal, last.window.takesServers)
-  const headroom = headroomIn(last.load, last.window)
+  const [headroom] = all.flatMap(({ load, window }) => headroomIn(load, window) ?? [])
   const worstMs = Math.max(
     ...all.flatMap(({ load, window }) =>
       GROUPS.map((kind) => measure(load, downtime(window.ofServed, kind)).worst),
