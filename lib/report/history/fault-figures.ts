@@ -1,7 +1,12 @@
 import { lastsUntilHealed } from '../../base/model/built-in-faults.ts'
 import type { CarriedLoad } from '../../base/model/carried-load.ts'
 import type { CatchUp } from '../../base/model/catch-up.ts'
-import { downtimeOf, type FaultNumbers, type ZoneService } from '../../base/model/fault-numbers.ts'
+import {
+  type Downtime,
+  downtimeOf,
+  type FaultNumbers,
+  type ZoneService,
+} from '../../base/model/fault-numbers.ts'
 import { type RecoveryTime, waitedMs } from '../../base/model/recovery-time.ts'
 import { isSickZone, type ZoneTrial } from '../../base/model/zone-trial.ts'
 import { outageOf } from '../../base/wording/outage-text.ts'
@@ -52,17 +57,17 @@ export function trialFigures(
 
 /** @param at the fault's place in its scenario, from 0 */
 export function faultFigures(numbers: FaultNumbers, at: number, byStops: boolean): FaultFigures {
-  const { zones, application = [], load, wasHeld } = numbers
+  const { zones, load, wasHeld } = numbers
   const hadDowntime = zones.some(
     (zone) => load?.zones.includes(zone.zone) && wasDownBeforeHeal(zone),
   )
   const figures = [
-    ...downtimeFigures(zones, numbers, byStops),
+    ...downtimeFigures('clients', numbers, byStops),
     ...loadFigures(load, hadDowntime),
     ...backFigures(numbers),
     ...catchUpFigures(numbers.catchUp, numbers),
     ...lostWrites(numbers.rpo),
-    ...downtimeFigures(application, numbers, byStops).map((figure) =>
+    ...downtimeFigures('application', numbers, byStops).map((figure) =>
       within('application', 'application: ', figure),
     ),
   ].map((figure) =>
@@ -131,14 +136,16 @@ function clientFigures(
 }
 
 function downtimeFigures(
-  zones: readonly ZoneService[],
-  { picture, recovery, injected, phases }: FaultNumbers,
+  of: 'clients' | 'application',
+  numbers: FaultNumbers,
   byStops: boolean,
 ): Figure[] {
+  const { picture, recovery, injected, phases, judgedDowntime } = numbers
+  const zones = of === 'clients' ? numbers.zones : (numbers.application ?? [])
   const hit = new Set(picture?.lanes.filter(({ fault }) => fault).map(({ zone }) => zone))
   const canLast = injected?.some(({ name }) => lastsUntilHealed(name)) ?? true
   const healMs = phases.find(({ phase }) => phase === 'heal-begun')?.atMs ?? 0
-  return worstOfEach(
+  const longest = worstOfEach(
     zones.flatMap((zone) => {
       const { servedAgainMs = 0, heldMs } = zone
       const followsFault = canLast && (heldMs !== undefined || servedAgainMs > healMs)
@@ -147,6 +154,21 @@ function downtimeFigures(
       )
     }),
   )
+  return longest.map((figure) => {
+    const kind = KINDS.find((one) => one === figure.id)
+    return together(figure, kind && judgedDowntime?.[of][kind])
+  })
+}
+
+/** Zones that were down at different times add up, as they do for the goal `rto`. */
+function together(longest: Figure, judged: Downtime | undefined): Figure {
+  const { value, ownMs } = longest
+  const moreMs = Math.max(0, Math.round(judged?.badMs ?? 0) - value)
+  return {
+    ...longest,
+    value: value + moreMs,
+    ...(ownMs !== undefined && { ownMs: ownMs + moreMs }),
+  }
 }
 
 function wasDownBeforeHeal({ outages, outagesAfterHeal }: ZoneService): boolean {

@@ -118,6 +118,26 @@ test("an application's downtime in a scenario, and its errors in a trial, are co
   )
 })
 
+test.for(['clients', 'application'] as const)(
+  'outages of the %s that move apart in time are worse, although no zone was down for longer',
+  (of) => {
+    const night = (badMs: number): ScenarioResult => {
+      const result = asScenario(groupTrial())
+      const fault = result.numbers![0]!
+      const zones = ['b', 'c'].map((zone) => ({ ...structuredClone(fault.zones[0]!), zone }))
+      for (const { outages } of zones) Object.assign(outages!.writes, { badMs: 18_000 })
+      const judged = { writes: { badMs, recovered: true } }
+      const judgedDowntime = { clients: {}, application: {}, [of]: judged }
+      return { ...result, numbers: [{ ...fault, zones, application: zones, judgedDowntime }] }
+    }
+    const { red, lines, against } = threeBadNights(night(18_000), night(36_000))
+    const text = `${of === 'application' ? 'application: ' : ''}downtime of writes`
+    expect(red.at(-1)).toBe(true)
+    expect(lines.at(-1)).toMatch(new RegExp(`${text}.* 36 s`))
+    expect(against.worse).toEqual([expect.stringContaining(text)])
+  },
+)
+
 const WAITS = [
   { for: 'kubernetes', fromMs: 0, untilMs: 50_000 },
   { for: 'aws', fromMs: 60_000, untilMs: 260_000 },

@@ -107,3 +107,14 @@ test('a later load does not hide the headroom that an earlier one has found', ()
   const earlier = { ...later, load: { ...later.load, searches } }
   expect(figuresOf([10_000], earlier, later)).toMatchObject([{ load: { headroom } }])
 })
+
+test.for<[string, Stretch, Stretch]>([
+  ['failures count before a slow answer', [20, 22, FAILED], [21, 21.6, { doneNs: 21.9e9 }]],
+  ['the higher p99 counts', [21, 21.6, { doneNs: 21.9e9 }], [21, 21.6, { doneNs: 21.6e9 }]],
+  ['more failures count', [20, 26, FAILED], [20, 22, FAILED]],
+])('a fault shows the rate and the p99 of its worst load: %s', ([, worse, better]) => {
+  const [bad, good] = [worse, better].map((one) => under(LOST, [[10, 12, FAILED], one]))
+  const loadOf = (...loads: ScenarioLoad[]) => figuresOf([10_000], ...loads)[0]?.load
+  expect(loadOf(bad!)).not.toEqual(loadOf(good!))
+  expect([loadOf(bad!, good!), loadOf(good!, bad!)]).toEqual([loadOf(bad!), loadOf(bad!)])
+})

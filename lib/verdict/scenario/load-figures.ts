@@ -1,3 +1,4 @@
+import type { CarriedLoad } from '../../base/model/carried-load.ts'
 import type { Downtime, FaultNumbers } from '../../base/model/fault-numbers.ts'
 import { DEFAULT_RTO_MS } from '../../base/model/zone-trial.ts'
 import { measureLoad } from '../checkers/carried-load.ts'
@@ -40,11 +41,13 @@ export function withLoadFigures(
   })
 }
 
-/** One entry of the numbers may span several faults, and several loads. */
+/** One entry of the numbers may span several faults, and several loads. It shows the worst of them. */
 function figuresOf(all: readonly Judged[]): Pick<FaultNumbers, 'load' | 'downtimeAtMostMs'> {
-  const last = all.at(-1)
-  if (!last) return {}
-  const carried = measureLoad(last.load, last.window.untilHeal, last.window.takesServers)
+  if (all.length === 0) return {}
+  const carried = all
+    .flatMap(({ load, window }) => measureLoad(load, window.untilHeal, window.takesServers) ?? [])
+    .toSorted(worstLast)
+    .at(-1)
   const [headroom] = all.flatMap(({ load, window }) => headroomIn(load, window) ?? [])
   const worstMs = Math.max(
     ...all.flatMap(({ load, window }) =>
@@ -55,6 +58,14 @@ function figuresOf(all: readonly Judged[]): Pick<FaultNumbers, 'load' | 'downtim
     ...(carried && { load: { ...carried, ...(headroom && { headroom }) } }),
     downtimeAtMostMs: worstMs < Infinity ? worstMs : null,
   }
+}
+
+/** A load of which over 1 % failed has no p99, so the share that was served only decides among those. */
+function worstLast(a: CarriedLoad, b: CarriedLoad): number {
+  const p99Of = ({ hasNoP99, p99Ms = 0 }: CarriedLoad): number =>
+    hasNoP99 ? Number.MAX_VALUE : p99Ms
+  const shareOf = (one: CarriedLoad): number => one.servedPerSecond / one.offeredPerSecond
+  return p99Of(a) - p99Of(b) || shareOf(b) - shareOf(a)
 }
 
 /** The longest downtime of each kind that had any. */
