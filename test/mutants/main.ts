@@ -5,6 +5,7 @@ import { join, relative } from 'node:path'
 import { startVitest } from 'vitest/node'
 import { INSTALL_ROOT } from '../../lib/base/std/installation.ts'
 import { findMutants, instrument, type Mutant } from './find-mutants.ts'
+import { withoutSameResult } from './same-result.ts'
 
 /**
  * `npx node test/mutants/main.ts [FILTER…]`: removes each condition of the verdict in turn, and wants a test to
@@ -17,7 +18,7 @@ const VERDICT = [
   'lib/runner/scenario/headroom/*.ts',
   'lib/runner/scenario/clients/{under-load,hold,record-load,spared-zones}{,.test}.ts',
   'lib/runner/scenario/zone-test/steady-service{,.test}.ts',
-  'lib/runner/worker/conduct.ts',
+  'lib/runner/worker/conduct{,.test}.ts',
   'lib/runner/scenario/faults/hold-time.ts',
   'lib/runner/scenario/faults/{fault-reach,server-catch-up,catch-up-watch}{,.test}.ts',
 ]
@@ -32,7 +33,8 @@ if (wrong !== undefined) throw new Error(`No source of the verdict has "${wrong}
 const mutants = new Map<string, readonly Mutant[]>()
 for (const file of sources) {
   if (filters.length > 0 && !filters.some((filter) => file.includes(filter))) continue
-  mutants.set(file, findMutants(file, await readFile(join(INSTALL_ROOT, file), 'utf8')))
+  const source = await readFile(join(INSTALL_ROOT, file), 'utf8')
+  mutants.set(file, withoutSameResult(file, findMutants(file, source)))
 }
 await using temp = await mkdtempDisposable(join(tmpdir(), 'zonefall-mutants-'))
 const killedFile = join(temp.path, 'killed')
@@ -68,20 +70,21 @@ const ofParts = [
   'test/matchers/',
 ]
 const own = tests.filter((test) => mutants.has(test.replace('.test.ts', '.ts')))
-/** Each source's own tests come first, then the quick ones, and then those of its folder. So the slowest have few mutants left to try. */
+/** A test runs again for each mutant that is left, so the quick and the near ones come first. `mostMs` limits a test's CPU time. */
 const rounds = [
+  { scope: 'own', paths: own, mostMs: 250 },
+  { scope: 'all', paths: ofParts, mostMs: 100 },
   { scope: 'own', paths: own },
-  { scope: 'quick', paths: ofParts },
   { scope: 'folder', paths: [...tests, 'lib/runner/worker/', 'lib/runner/scenario/zone-test/'] },
   { scope: 'all', paths: ofParts },
   { scope: 'all', paths: [...ofWholeTrials, 'lib/runner/scenario/zone-test/', 'test/replays/'] },
 ]
 const all = [...mutants.values()].flat()
 let unnoticed = all
-for (const { scope, paths } of rounds) {
+for (const { scope, paths, mostMs = Infinity } of rounds) {
   if (unnoticed.length === 0 || paths.length === 0) continue
   console.log(`Mutants to try: ${unnoticed.length}`)
-  const env = { KILLED_MUTANTS: killedFile, MUTANTS_SCOPE: scope }
+  const env = { KILLED_MUTANTS: killedFile, MUTANTS_SCOPE: scope, MUTANTS_MOST_MS: `${mostMs}` }
   const overrides = { plugins: [plugin], test: { setupFiles, hookTimeout: 0 } }
   const vitest = await startVitest('test', paths, { ...options, env }, overrides)
   await vitest.close()

@@ -10,7 +10,7 @@ import { afterEach, beforeEach, TestRunner } from 'vitest'
 
 const killedFile = process.env['KILLED_MUTANTS'] ?? ''
 const scope = process.env['MUTANTS_SCOPE']
-const QUICK_MS = 100
+const mostMs = Number(process.env['MUTANTS_MOST_MS'])
 /** A test may fake the clock, and a busy machine slows it. So this counts the processor's time. */
 const now = (): number => process.threadCpuUsage().user / 1000
 let startMs = 0
@@ -52,7 +52,7 @@ beforeEach(() => {
 
 afterEach(async ({ task }) => {
   if (task.result?.state !== 'pass') return
-  if (scope === 'quick' && now() - startMs > QUICK_MS) return
+  if (now() - startMs > mostMs) return
   // The other workers write to this file too.
   const killed = new Set(readFileSync(killedFile, 'utf8').split('\n'))
   const repeat = TestRunner.getTestFn(task)
