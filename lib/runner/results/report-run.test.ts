@@ -1,13 +1,9 @@
-import { once } from 'node:events'
-import { appendFile, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises'
-import { createServer } from 'node:http'
-import { tmpdir } from 'node:os'
+import { appendFile, readFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import { expect, onTestFinished, test, vi } from 'vitest'
-import { z } from 'zod'
-import { kubeconfigFor } from '../../cluster/kube/testing/api-server.ts'
-import { createRun, type Run } from '../run/run.ts'
+import { expect, test, vi } from 'vitest'
+import type { Run } from '../run/run.ts'
 import { conductScenario, type ScenarioControl } from '../worker/conduct.ts'
+import { emptyRun } from '../worker/testing/empty-run.ts'
 import { reportRun } from './report-run.ts'
 import { assembleResults, withoutResult } from './results.ts'
 import { InconclusiveError } from '../../base/model/errors.ts'
@@ -25,43 +21,7 @@ const [one, two] = [scenarioNamed('one'), scenarioNamed('two')]
 const seen = { check: 'seen', verdict: 'true', summary: 'It was seen.', examined: 1 } as const
 const doubt = { check: 'awaited', verdict: 'unknown', summary: 'An await is missing.' } as const
 
-/** A run of two scenarios that change nothing, so its cluster needs no objects. */
-async function newRun(selected: Run['selected'] = [one, two]): Promise<Run> {
-  const out = await mkdtemp(join(tmpdir(), 'zonefall-report-run-'))
-  const server = createServer((_, response) => response.writeHead(404).end()).listen(0, '127.0.0.1')
-  await once(server, 'listening')
-  const { port } = z.object({ port: z.number() }).parse(server.address())
-  const kubeconfig = join(out, 'kubeconfig')
-  await writeFile(kubeconfig, kubeconfigFor(`https://127.0.0.1:${port}`, 'lab'))
-  const lists = { zones: [], capabilities: [], images: [], differences: [] }
-  const run = await createRun(join(out, 'run'), {
-    format: 2,
-    runId: '20260101-000000-k3f9',
-    startedAt: '2026-01-01T00:00:00.000Z',
-    startedAtEpochMs: Date.now(),
-    seed: 's',
-    target: {
-      kind: 'lab',
-      kubeconfig,
-      context: 'lab',
-      namespace: 'default',
-      kubernetesVersion: 'v1',
-      ...lists,
-    },
-    options: { tier: 'full', keep: false, manifests: {}, require: [] },
-    selected: [...selected],
-    supervisor: { pid: 1, startTicks: '0', bootId: '' },
-    clusterUid: '',
-    lockKey: '',
-    before: {},
-  })
-  onTestFinished(async () => {
-    run.close()
-    server.close()
-    await rm(out, { recursive: true })
-  })
-  return run
-}
+const newRun = (selected: Run['selected'] = [one, two]) => emptyRun(selected)
 
 async function pass(run: Run, info = one, afterHeal = async (_control: ScenarioControl) => {}) {
   const controls: ScenarioControl[] = []

@@ -291,7 +291,9 @@ class Collector {
       },
       undoAtEnd: (undo) => void this.faultUndos.unshift(undo),
       whenHealed: (work) => void this.whenHealed.push(work),
-      missedReceipts: (found) => void (isAbandoned() || this.receipts.push(found)),
+      missedReceipts: (found) => {
+        if (!isAbandoned()) this.receipts.push(found)
+      },
       risks: (found) => void (this.risks = found),
       risksToTest: (found) => void (this.risksToTest = found),
       load: (collect) => void this.#collectors.push(collect),

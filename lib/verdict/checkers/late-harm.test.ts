@@ -3,6 +3,8 @@ import type { OperationRecord } from '../../base/model/operation.ts'
 import { checkLateHarm } from './late-harm.ts'
 import { GROUPS } from '../judge/operation-groups.ts'
 import { FAILS, mixedLoad, ONE_FAULT, where } from './testing/mixed-load.ts'
+import { FAILED, seconds, type Stretch, UNRECORDED, writesIn } from '../testing/small-load.ts'
+import { MAY_BE_HIDDEN } from '../judge/own-trouble.ts'
 import { loadOf, record } from './testing/records.ts'
 
 const phases = [{ name: 'during', fromNs: 10e9, untilNs: 100e9, seenNs: [10e9] }]
@@ -38,4 +40,39 @@ test.for(['write', 'read'] as const)('if only each %s is refused, only those are
   ).toMatchObject([
     { verdict: 'false', text: expect.stringContaining(`The ${kind}s were still down 20 s`) },
   ])
+})
+
+const busy = (from: number, until: number) =>
+  ({ busy: [{ of: 'host', ...seconds(from, until) }] }) as const
+
+test.for<[string, Stretch[], object, RegExp]>([
+  ['a breakdown needs no reason', [[40, 100, FAILED]], {}, /^false: [^.]*\.[^.]*\.?$/],
+  [
+    'a lost client gets no words about harm',
+    [[40, 100, UNRECORDED]],
+    {},
+    /^unknown: Service in a was not measured/,
+  ],
+  [
+    'a busy machine may have hidden the steady time before a breakdown',
+    [
+      ...Array.from({ length: 15 }, (_, at): Stretch => [10 + 2 * at, 11 + 2 * at, FAILED]),
+      [40, 100, FAILED],
+    ],
+    busy(10, 40),
+    new RegExp(`^unknown: The writes .* ${MAY_BE_HIDDEN}$`),
+  ],
+])('%s', ([, stretches, facts, said]) => {
+  const hold = { zones: ['a'], kind: 'writes', phases, gaveUpNs: 100e9 } as const
+  const found = checkLateHarm(loadOf(writesIn('a', 110, ...stretches), facts), hold, false)
+  expect(found.map(({ verdict, text }) => `${verdict}: ${text}`).join()).toMatch(said)
+})
+
+test('the answers to pinned writes do not end an outage', () => {
+  const logged = [
+    ...writesIn('a', 110, [10, 110, FAILED]),
+    ...writesIn('a', 110, [0, 110, { pinned: true }]),
+  ]
+  const hold = { zones: ['a'], kind: 'writes', phases, gaveUpNs: 100e9 } as const
+  expect(checkLateHarm(loadOf(logged), hold, true)).toMatchObject([{ verdict: 'false' }])
 })

@@ -131,3 +131,25 @@ test('A downtime that a dead client hides is a lower bound, or else not measured
   ])
   expect(valueOf()?.[0]).not.toHaveProperty('holds')
 })
+
+test('A p99 leaves out only the first outage as a failover', () => {
+  const load = loadOf(writesIn('a', 90, [0, 4, FAILED], [40, 44, FAILED]))
+  const scope = { ...LOAD, ...seconds(0, 90), failoverLimitMs: 10_000 }
+  expect(checkP99(load, scope, 100, DURING)[0]?.verdict).toBe('false')
+})
+
+test('A p99 that was met, or that nothing has measured, needs no reason for a doubt', () => {
+  const load = loadOf(writesIn('a', 30))
+  const found = [SPAN, seconds(40, 70)].map(
+    (span) => checkP99(load, { ...LOAD, ...span }, 100, DURING)[0],
+  )
+  expect(found.map((one) => one?.text)).toEqual([
+    'The p99 of the 120 writes in a was 2 ms during the fault (limit: 100 ms).',
+    'No writes were due during the fault, so they have no p99.',
+  ])
+})
+
+test('A p99 that a busy machine may have caused names that trouble', () => {
+  const load = loadOf(writesIn('a', 30, [10, 12, FAILED]), BUSY)
+  expect(checkP99(load, LOAD, 100, DURING)[0]).toMatchObject({ verdict: 'unknown', doubt: 'busy' })
+})

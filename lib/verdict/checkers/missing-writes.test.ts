@@ -151,3 +151,8 @@ test('a replica is behind only by the receipts that it has missed', () => {
 test('without receipts, only the number of ids tells how far a replica is', () => {
   expect(isUpToDate(failover, 30 * S)(read('a', 'r', ['after'], 100))).toBe(true)
 })
+
+test('a write whose receipt no reader knew is unsought, once it is old enough', () => {
+  const [old, young] = [write('old', 'new', 90), write('young', 'new', 199.5)]
+  expect(search([old, young], [{ ...read('a', 'new', []), missed: [] }]).unsought).toEqual([old])
+})

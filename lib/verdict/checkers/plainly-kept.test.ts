@@ -117,3 +117,33 @@ test('a set that is too large for the table needs a closer look', () => {
 test('a set with an id twice is not judged by what the table still has of another set', () => {
   expect([keptOf([1, 2]), keptOf([1, 1])]).toEqual([1, undefined])
 })
+
+/** Each read is at its own moment. The one insert has no answer, and the last read has it. */
+function isPlain(...reads: [kind: 'primary' | 'replica' | 'failed', found: number[]][]): boolean {
+  const set = {
+    ids: Float64Array.of(1),
+    possibleNs: Float64Array.of(0),
+    acknowledgedNs: Float64Array.of(Infinity),
+    reads: [...reads, ['primary', [1]] as const].map(([kind, found], at) => {
+      const atNs = at === reads.length ? LAST_READS_NS : 10 * (at + 1)
+      return {
+        isOk: kind !== 'failed',
+        latest: kind !== 'replica',
+        found,
+        dueNs: atNs,
+        sentNs: atNs,
+        doneNs: atNs,
+      }
+    }),
+  }
+  const options = { clockUncertaintyNs: 0, readsMayLag: true, lastReadsNs: LAST_READS_NS }
+  return plainlyKeptIn(set, options) !== undefined
+}
+
+test('only an answer of the primary makes a write known, or misses it', () => {
+  const shown = [1]
+  expect(isPlain(['primary', shown], ['failed', []])).toBe(true)
+  expect(isPlain(['primary', shown], ['replica', []])).toBe(true)
+  expect(isPlain(['replica', shown], ['primary', []])).toBe(true)
+  expect(isPlain(['replica', shown], ['primary', shown], ['primary', []])).toBe(false)
+})

@@ -100,6 +100,7 @@ test.for<[string, Fault[], Some, string]>([
   ['errors from the second before that', [MID_SECOND], [90, 9.9, 10.6], 'true'],
   ['errors from the second in which it was seen to act', [MID_SECOND], [30, 30.2], 'false'],
   ['errors that may have been due after the heal', [MID_SECOND], [90, 49.2], 'unknown'],
+  ['errors from just after the heal', [MID_SECOND], [90, 49.7], 'true'],
   ['errors in the second before that', [MID_SECOND], [90, 48.2], 'false'],
   ['errors under a short fault', [[10, 10, 11.1]], [50, 10], 'false'],
   ['errors in the second of an early heal', [[10, 10, 11.1]], [50, 11], 'unknown'],
@@ -189,4 +190,74 @@ test('An error from before a fault was seen to act counts, also if nothing was d
 test('An operation without a record may have been answered, so it proves no refusal', () => {
   const { seen } = casesOf(loadOf([writeAt(35, 2, FAILED), writeAt(40, 2, UNRECORDED)]))
   expect(answeredShare(({ logged }) => logged, DURING)(seen)).toMatchObject({ best: 0, worst: 0.5 })
+})
+
+test('A search under a later fault settles no doubt about the last second of this one', () => {
+  const failed = {
+    zone: 'a',
+    kind: 'insert',
+    ...FAILED,
+    dueNs: 49.2 * S,
+    doneNs: 49.3 * S,
+    count: 9,
+  } as const
+  const { seen } = casesOf(loadOf([writeAt(45)], { background: [failed] }))
+  const phase = { ...DURING, untilNs: 49.5 * S }
+  const shareWith = (searches: ReturnType<typeof seconds>[]) =>
+    unservedShare((one) => [...one.logged, ...one.background], phase, true, searches)(seen)
+  expect(shareWith([seconds(70, 80)])).toEqual(shareWith([]))
+})
+
+function judgeDuring(logged: OperationRecord[], limits: object, isHealed = true) {
+  const phases = [DURING, ...(isHealed ? [{ name: 'after', ...seconds(50, 60) }] : [])]
+  const expectations = [{ zone: 'a', phase: 'during', ...limits }]
+  return checkAvailability(loadOf(logged), { clockUncertaintyNs: 0, phases, expectations })
+}
+
+test('An answer after the end of a phase counts, unless a heal has ended that phase', () => {
+  const slow = [writeAt(45, 6000)]
+  expect([true, false].map((isHealed) => judgeDuring(slow, {}, isHealed).verdict)).toEqual([
+    'unknown',
+    'true',
+  ])
+  expect(judgeDuring(slow, { minRatio: 1 }).summary).toContain('acknowledged only after the heal')
+})
+
+test.for([
+  [{ minRatio: 1 }, writeAt(27)],
+  [{ maxRatio: 0 }, writeAt(20, 2, FAILED)],
+] as const)('%j has no measure if nothing was due once the faults acted', ([limits, write]) => {
+  const phases = [{ ...DURING, seenNs: [25 * S, 30 * S] }]
+  const expectations = [{ zone: 'a', phase: 'during', ...limits }]
+  const { evidence } = checkAvailability(loadOf([write]), {
+    clockUncertaintyNs: 0,
+    phases,
+    expectations,
+  })
+  expect(evidence.measures).toEqual([])
+})
+
+test('A refusal that is open for a missing record names the lost client', () => {
+  const logged = [writeAt(35, 2, FAILED), writeAt(40, 2, UNRECORDED)]
+  expect(judgeDuring(logged, { maxRatio: 0 }).summary).toMatch(/^Service in a was not measured/)
+})
+
+test('A refusal that is open for its times blames no client', () => {
+  const times = { beginNs: 0, seenNs: 0.2 * S, endNs: 0.9 * S, backNs: 0.9 * S }
+  const refused = {
+    zone: 'a',
+    kind: 'insert',
+    dueNs: 0,
+    doneNs: 0.1 * S,
+    ...FAILED,
+    count: 99,
+  } as const
+  const background = [
+    refused,
+    { ...refused, dueNs: 0.5 * S, doneNs: 0.6 * S, outcome: 'ok', count: 1 },
+  ] as const
+  const phases = divideIntoPhases([times], [], 0.9 * S)
+  expect(judgeAlone([...background], 'fail', { maxRatio: 0.05 }, phases).summary).toContain(
+    'may have broken its limit',
+  )
 })

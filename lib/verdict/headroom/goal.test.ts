@@ -1,6 +1,8 @@
 import { expect, test } from 'vitest'
 import type { Headroom, Step } from '../../base/model/headroom.ts'
 import { loadOf } from '../checkers/testing/records.ts'
+import { checkHeadroom } from './goal.ts'
+import { LOST_IN_SEARCH } from './leave-out.ts'
 import { UNMEASURED_GOALS } from '../goals.ts'
 import { judgeGoals } from '../scenario/goals.ts'
 import { faultIn, minuteUnder, seconds } from '../testing/small-load.ts'
@@ -55,4 +57,19 @@ test('without a search the goal is unknown, unless a scenario accepts that', () 
   expect(inScenario(loadOf([]), { headroom: 2 })).toEqual(['unknown'])
   expect(inScenario(loadOf([]), accepted)).toEqual(['true'])
   expect(inScenario(SEARCHED, accepted)).toEqual(['false'])
+})
+
+test('a missed goal says what was demanded, and what gave out', () => {
+  expect(checkHeadroom(headroom, 2, '').text).toMatch(/demands 200 .* db-1 reached its CPU limit/)
+})
+
+test("a scenario's goal rpo allows no loss during a search", () => {
+  const fault = faultIn('a', 10, 30)
+  const lostAcknowledged = { count: 1, firstAtMs: 22_000, lastAtMs: 22_000 }
+  const count = { counts: { acknowledged: 9, lost: 1 }, lostAcknowledged }
+  const loss = Object.create({ summary: '', count, readAtMs: 60_000 })
+  const loads = [minuteUnder([fault], [], { load: SEARCHED, loss })]
+  const facts = { loads, faults: [fault], demands: { goals: { rpoMs: 60_000 } } }
+  const [found] = judgeGoals(Object.create(facts))
+  expect(found).toMatchObject({ verdict: 'false', text: expect.stringContaining(LOST_IN_SEARCH) })
 })

@@ -83,3 +83,11 @@ test('a step without any record has no latency', () => {
   expect(step.verdict).toBe('unknown')
   expect(['medianMs', 'p99Ms'].filter((figure) => figure in step)).toEqual([])
 })
+
+test('the writes of a step leave out its reads', () => {
+  const reads = writesIn('b', 80, [0, 80, { kind: 'read' }])
+  expect(judge([...SOUND, ...reads], {}, 8)).toMatchObject({
+    servedPerSecond: 8,
+    writesPerSecond: 4,
+  })
+})

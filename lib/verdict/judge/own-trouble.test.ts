@@ -9,3 +9,12 @@ test('a doubt names only the clients that were lost in the time that is judged',
     'Service in b was not measured, because the clients there were lost.',
   )
 })
+
+test('a doubt also names a zone that has lost only a client of the background load', () => {
+  const background = [
+    { zone: 'b', kind: 'insert', ...UNRECORDED, dueNs: 15e9, doneNs: 15e9, count: 9 },
+  ] as const
+  expect(
+    troubleText('unrecorded', loadOf([], { background }), ['a', 'b'], seconds(10, 20)),
+  ).toMatch(/^Service in b /)
+})

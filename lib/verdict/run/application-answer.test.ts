@@ -6,6 +6,7 @@ import type { ApplicationTrial, ZoneTrial } from '../../base/model/zone-trial.ts
 import { answerViews } from '../../report/answer.ts'
 import { toHtml } from '../../report/html.ts'
 import { toMarkdown } from '../../report/markdown.ts'
+import { applicationFailure } from './application-answer.ts'
 
 const stopped = (stoppedMs: number, resumed = true) => ({ stoppedMs, resumed, answered: 0 })
 const READS: ApplicationTrial = {
@@ -140,4 +141,8 @@ test('the table has a row for the database and one for the application', () => {
   ])
   expect(toMarkdown(summary)).toContain('| fault | clients of |')
   expect(toHtml(summary, [])).toContain('<th>clients of</th>')
+})
+
+test('without a failed trial, the application gets no blame', () => {
+  expect(applicationFailure('PostgreSQL', [], '')).toBeUndefined()
 })

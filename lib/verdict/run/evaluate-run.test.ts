@@ -33,3 +33,10 @@ test('the answer lists the stand-ins, even if no trial has run', () => {
   const standIns = ['A test certificate.']
   expect(evaluateRun({ ...RUN, results: [], standIns }).standIns).toEqual(standIns)
 })
+
+test('a run on another product than the manifests name has no answer', () => {
+  const substitutes = [{ name: 'postgres:18', standsBehind: 'version 15', isOther: true }] as const
+  const results = [tried('outage-1', 'a', { survived: false, problems: ['Writes stopped.'] })]
+  expect(evaluateRun({ ...RUN, results }).survives).toBe(false)
+  expect(evaluateRun({ ...RUN, results, substitutes }).survives).toBeNull()
+})

@@ -240,6 +240,7 @@ describe('the trials of a sick zone', () => {
   test('are told from a zonal shift', () => {
     const shift = (survived: boolean) => tried('link-cut', 'a', { fault: 'zonal-shift', survived })
     expect(answer(a, b, cut, shift(true)).text).toContain('In a zonal shift: ')
+    expect(summaryOf([a, b, cut]).zoneLoss?.[0]?.text).not.toContain('zonal shift')
     expect(answer(a, b, cut, shift(false)).headline).toContain('does not survive a zonal shift.')
   })
 

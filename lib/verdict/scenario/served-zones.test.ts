@@ -22,3 +22,14 @@ test('a zone that is healed early counts from its own return, and the last one w
     { zone: 'b', healedNs: 22 * S },
   ])
 })
+
+test("the load of a zone still counts if a fault ends only one of its clients' pods", () => {
+  const places = [{ zone: 'a', node: 'first', laterNodes: ['second'] }]
+  const faults = [faultIn('a', 10, 40, { name: 'stop-instance', touches: ['node/first'] })]
+  const zones = zonesUnder(
+    places,
+    { begun: faults, active: faults },
+    { ...seconds(10, 40), backNs: 50 * S },
+  )
+  expect([zones.sending.zones, zones.served.zones]).toEqual([['a'], []])
+})

@@ -55,6 +55,11 @@ test.for<[string, Given, string[]]>([
     { restarts: [{ ...restart, byProbe: true }] },
     ['restarts-without-zone', 'outage'],
   ],
+  [
+    'an outage with a kill for memory',
+    { restarts: [{ ...restart, isOutOfMemory: true }] },
+    ['restarts-without-zone', 'outage'],
+  ],
   ['an outage with a deleted pod', { displaced }, ['displaced-without-zone', 'outage']],
 ])('the causes of %s', ([, given, ids]) => {
   expect(causesOf(given)).toEqual(ids)

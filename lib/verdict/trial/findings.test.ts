@@ -20,3 +20,9 @@ test.for<[boolean | null, string[], TrialFindings, TrialFindings]>([
   const good = { data: check(), service: check() }
   expect(conclusionOf([good, { data, service }])).toMatchObject({ survived, problemKinds })
 })
+
+test('only a failure keeps its doubts apart, if it has any', () => {
+  const checks = [check('harm', 'over-limit'), check('harm'), check(undefined, 'over-limit')]
+  const doubts = checks.map((service) => conclusionOf([{ data: check(), service }]).otherDoubts)
+  expect(doubts).toEqual([[{ kind: 'harm', text: '' }], undefined, undefined])
+})

@@ -132,3 +132,26 @@ test('busy time counts in no measure of the time after the heal', () => {
     'own-limit',
   ])
 })
+
+test("a trial's load has the headroom that its search has found", () => {
+  const headroom = { lostZones: ['a'], statedRate: 900, carriedPerSecond: 1000, why: '', steps: [] }
+  const searches = [{ fromNs: 50 * S, untilNs: 60 * S, headroom }]
+  expect(judge({ load: { ...stated, searches } }).load?.headroom).toEqual(headroom)
+})
+
+test('a trial whose return is known from another is not judged by its service after the heal', () => {
+  const change: Given['change'] = ({ what, at }) =>
+    what === 'write' && at >= 110 && at < 150 && { outcome: 'fail' }
+  expect(judge({ change, plan: { isReturnKnown: true } }).survived).toBe(true)
+})
+
+test('a doubt after the heal names the zone that came back, if our client stood still there', () => {
+  const change: Given['change'] = ({ what, zone, at }) =>
+    what !== 'write' &&
+    zone === 'a' &&
+    at >= 124 &&
+    at < 184 && { dueNs: at * S, sentNs: (at + 2) * S, doneNs: (at + 2.1) * S }
+  expect(judge({ change, plan: { hasOneWriter: false } }).problems[0]).toContain(
+    'Our clients in a stood still',
+  )
+})

@@ -7,6 +7,8 @@ const crash = (pod: string, container = 'db') => ({ pod, container, count: 1, by
 test.for<[string[], Restart[]]>([
   [[], []],
   [['db ended and restarted in p and r.'], [crash('p'), crash('q', 'agent'), crash('r')]],
+  [['restarted in p.'], [crash('p'), { ...crash('q'), isAfterHeal: true }]],
+  [['ran out of memory in q,'], [crash('p'), { ...crash('q'), isOutOfMemory: true }]],
   [['probe of container db failed in q,'], [crash('p'), { ...crash('q'), byProbe: true }]],
 ])(
   'the cause names the pods with the same restart, and prefers a probe: %j',

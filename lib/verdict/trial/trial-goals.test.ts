@@ -55,3 +55,14 @@ test.for(['rtoMs', 'rpoMs'] as const)('the goal %s has figures of the applicatio
   expect(alone?.[goal].length).toBeGreaterThan(0)
   expect(both?.[goal].length).toBeGreaterThan(alone![goal].length)
 })
+
+test('a trial without a load has not measured the goal headroom', () => {
+  const clients = { ...GOOD.clients, load: undefined }
+  expect(rowOf({ ...GOOD, plan: { ...PLAN, headroom: 2 }, clients }).problemKinds).toEqual([
+    'headroom-unknown',
+  ])
+})
+
+test('a trial that has found all writes meets the goal rpo', () => {
+  expect(evaluateTrial(GOOD).goals.rpoMs).toMatchObject([{ verdict: 'true' }])
+})

@@ -122,3 +122,66 @@ describe('the background load', () => {
     expect(history.missingAtEnd(['a'], 60e9)).toMatchObject({ missing: [sampled], unreadSets: 1 })
   })
 })
+
+describe('stale reads', () => {
+  const write = read(0, { kind: 'insert', value: 'v' })
+  const [early, late] = [10e9, 30e9].map((ns) => read(ns, { found: [] }))
+  const whole = read(40e9, { found: found('v'), stale: true })
+  const history = new TrialHistory([write, early!, late!, whole], false, true)
+
+  test('count only in the window that is judged, whatever the history says', () => {
+    const { load } = history.service(['a'], { fromNs: 20e9, untilNs: 60e9, steadyNs: 5e9 })
+    expect(load.logged.map(({ stale }) => stale)).toEqual([undefined, undefined, true, undefined])
+  })
+
+  test('are marked for the checks that see only some records', () => {
+    expect(history.marked([write, early!]).map(({ stale }) => stale)).toEqual([undefined, true])
+  })
+})
+
+test.for(['insert', 'read-set'])(
+  'service is steady since the last bad second of each %s',
+  (kind) => {
+    const records = Array.from({ length: 120 }, (_, at) =>
+      read(at * 25e7, { kind, ...(at >= 40 && at < 56 && { outcome: 'fail' }) }),
+    )
+    const window = { fromNs: 0, untilNs: 30e9, steadyNs: 5e9 }
+    expect(new TrialHistory(records, false, true).service(['a'], window).steadySinceNs).toBe(14e9)
+  },
+)
+
+test('nothing waits for the record of another zone, or of the background load', () => {
+  const silent = { outcome: 'info', error: NO_RECORD }
+  const records = [read(1e9, { ...silent, zone: 'b' }), read(1e9, { ...silent, background: true })]
+  expect(new TrialHistory(records, false, true).settledNs(['a'], 0, 8e9)).toBe(8e9)
+})
+
+test("a replica's answer at the end proves no loss", () => {
+  const records = [read(0, { kind: 'insert', value: 'v' }), read(70e9, { found: [] })]
+  expect(new TrialHistory(records, true, true).missingAtEnd(['a'], 60e9).missing).toEqual([])
+})
+
+describe('a set that the last seconds of the dark have no read of', () => {
+  const dark = { fromNs: 0, untilNs: 60e9, steadyNs: 5e9 }
+  const insert = (key: string, ns = 0) => read(ns, { kind: 'insert', key, value: key })
+  const readOf = (key: string, ns: number, more = {}) =>
+    read(ns, { key, lane: 0, found: found(key), ...more })
+
+  test.for<[string, OperationRecord[], number]>([
+    ['counts as read if its lane still is', [insert('full'), readOf('full', 30e9)], 0],
+    ['does not if its lane is no longer', [insert('full'), readOf('full', 30e9, { lane: 1 })], 1],
+    ['need not be read if it is new', [insert('new', 57e9)], 0],
+    [
+      'brings back no earlier read of another set',
+      [insert('full'), readOf('full', 30e9), readOf('open', 30e9, { zone: 'b', found: [] })],
+      0,
+    ],
+  ])('%s', ([, records, unreadSets]) => {
+    const history = new TrialHistory(
+      [insert('open'), ...records, readOf('open', 58e9)],
+      false,
+      false,
+    )
+    expect(history.missingInDark(['a', 'b'], dark, 0)).toMatchObject({ missing: [], unreadSets })
+  })
+})

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest'
 import type { OperationRecord } from '../../base/model/operation.ts'
 import { FAILED, UNRECORDED, writeAt } from '../testing/small-load.ts'
 import type { TrialPlan } from './record.ts'
-import { factsOf } from './testing/small-trial.ts'
+import { factsOf, type Given, judge } from './testing/small-trial.ts'
 import { TrialHistory } from './trial-history.ts'
 import { evaluateUnservedSets } from './unserved-sets.ts'
 
@@ -70,4 +70,34 @@ test('A set whose last writes fail together with those of another was stopped by
     ...writes([62], { key: 'other', ...SERVED }),
   ]
   expect(kindsFound([...writes(LONG), ...other])).toEqual({ wrong: [], unknown: [] })
+})
+
+const FAILING = { latest: [21, 41, 61], write: [56, 58, 60] }
+/** Another set of zone b, whose only operations fail. */
+const otherSet =
+  (failing: keyof typeof FAILING): NonNullable<Given['change']> =>
+  ({ what, zone, at }) =>
+    what === failing &&
+    zone === 'b' &&
+    FAILING[failing].includes(at) && { key: 'other', lane: 0, ...FAILED, found: [] }
+
+test.for([
+  ['latest', false, 'over-limit'],
+  ['write', null, 'not-steady'],
+] as const)(
+  'A trial in which each %s of one set fails was not served in the dark',
+  ([what, survived, kind]) => {
+    const row = judge({ change: otherSet(what), plan: { acceptsErrors: true } })
+    expect([row.survived, row.problemKinds, row.verdict.wasServedInDark]).toEqual([
+      survived,
+      [kind],
+      false,
+    ])
+  },
+)
+
+test('Downtime that has broken its limit gets no second message about a set', () => {
+  const change: Given['change'] = (one) =>
+    otherSet('latest')(one) || (one.what === 'write' && one.at >= 10 && one.at < 50 && FAILED)
+  expect(judge({ change }).problemKinds).toEqual(['over-limit'])
 })

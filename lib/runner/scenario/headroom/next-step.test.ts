@@ -17,6 +17,8 @@ test.for<[string, steps: string, next: string, bounds?: object]>([
   ['a small rate is rounded to a whole number', '16+', '23'],
   ['one confirmation fits after a first probe', '100+', '140', { leftMs: 110_000 }],
   ['two must fit after a later one', '100+ 140+', '140!', { leftMs: 110_000 }],
+  ['a wide gap is halved', '100+ 140+ 280-', '200'],
+  ['a probe that is close enough is confirmed', '100+ 190+ 200-', '190!'],
   ['the first bad rate is repeated', '100+ 115-', '115'],
   ['a later one is not', '100+ 140- 115-', '105!'],
   ['nor is one above an unconfirmed rate', '100+ 140+ 160-', '140!'],

@@ -180,3 +180,11 @@ test.for([
 ] as const)('a fault at a stated rate lasts at least 60 s: %j', ([runOptions, holdMs]) => {
   expect(planTrial('a', {}, { ...setting, runOptions }).holdMs).toBe(holdMs)
 })
+
+test("a trial gets the run's goal for headroom, and its leave not to carry the load", () => {
+  const runOptions = { headroom: 1.5, accept: ['load-not-carried'] }
+  expect(planTrial('a', {}, { ...setting, runOptions })).toMatchObject({
+    headroom: 1.5,
+    acceptsErrors: true,
+  })
+})
