@@ -2,15 +2,14 @@ import { expect, test } from 'vitest'
 import { NO_LOAD_FACTS } from '../../base/model/rate.ts'
 import { evaluateApplication } from './evaluate-application.ts'
 import type { Problem } from './findings.ts'
-import { factsOf, judge } from './testing/small-trial.ts'
+import { during, factsOf, judge } from './testing/small-trial.ts'
 
 const { verdict: DATABASE } = judge()
 /** The writes of zone b fail in the last 20 s of the dark. That is within the limit on downtime. */
 const FACTS = factsOf({
   readsMayLag: false,
   plan: { limitMs: 150_000 },
-  change: ({ what, zone, at }) =>
-    what === 'write' && zone === 'b' && at >= 80 && at < 100 && { outcome: 'fail' },
+  change: during('write', 80, 100, { outcome: 'fail' }, 'b'),
 })
 
 test.for<[string, boolean, Problem['kind'], boolean]>([

@@ -1,12 +1,14 @@
 import { describe, expect, test } from 'vitest'
 import { found } from '../checkers/testing/records.ts'
-import { NO_RECORD, type OperationRecord } from '../../base/model/operation.ts'
+import { NO_RECORD } from '../../base/model/operation.ts'
 import type { EarlierWrites } from './record.ts'
 import {
   AFTER,
   DARK,
+  during,
   type Given,
   judge,
+  lacks,
   type Operation,
   S,
   type What,
@@ -15,17 +17,8 @@ import {
 const NONE = { badMs: 0, recovered: true, unsteadyMs: 0, failed: 0, slow: 0, errorRate: 0 }
 const FINAL = { id: 'x', reason: '', fix: '', isFinal: true } as const
 
-/** Changes the operations of one kind in a time, in some zones. */
-const during =
-  (what: What, from: number, until: number, fields: Partial<OperationRecord>, zones = 'abc') =>
-  (one: Operation) =>
-    one.what === what && one.at >= from && one.at < until && zones.includes(one.zone) && fields
 const FAILS = { outcome: 'fail', found: [] } as const
 const SILENT = { outcome: 'info', error: NO_RECORD, found: [] } as const
-const lacks =
-  (from: number, until: number, readUntil = Infinity): NonNullable<Given['shows']> =>
-  (write, read) =>
-    write.at < from || write.at >= until || read.at < 10 || read.at >= readUntil
 /** Makes these zones' clients late, and lets some operations fail for a minute. */
 const starved =
   (zones: string, fails: (one: Operation) => boolean, from = 10): NonNullable<Given['change']> =>

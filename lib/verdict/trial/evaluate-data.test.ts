@@ -3,13 +3,9 @@ import { NO_LOAD_FACTS } from '../../base/model/rate.ts'
 import { LOST_IN_SEARCH } from '../headroom/leave-out.ts'
 import { seconds } from '../testing/small-load.ts'
 import { evaluateData } from './evaluate-data.ts'
-import { factsOf, type Given } from './testing/small-trial.ts'
+import { during, factsOf, type Given, lacks } from './testing/small-trial.ts'
 
 const judge = (given: Given) => evaluateData(factsOf(given))
-const lacks =
-  (from: number, until: number, readUntil = Infinity): NonNullable<Given['shows']> =>
-  (write, read) =>
-    write.at < from || write.at >= until || read.at < 10 || read.at >= readUntil
 const LAST_READS_FAIL: NonNullable<Given['change']> = ({ at }) =>
   at === 202 && { outcome: 'fail', found: [] }
 const ALLOWED = { rpoMs: 100_000 }
@@ -24,11 +20,7 @@ test.for<[string, Given, string[], string[]]>([
   [
     'an old primary that answers until the heal',
     {
-      change: ({ what, zone, at }) =>
-        what === 'latest' &&
-        zone === 'b' &&
-        at >= 90 &&
-        at < 100 && { coordinator: 'old', found: [] },
+      change: during('latest', 90, 100, { coordinator: 'old', found: [] }, 'b'),
     },
     [],
     ['stale-reads'],

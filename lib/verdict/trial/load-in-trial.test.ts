@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import type { BusySpan, Counted } from '../../base/model/rate.ts'
-import { type Given, judge, S } from './testing/small-trial.ts'
+import { during, type Given, judge, S } from './testing/small-trial.ts'
 
 const busy = (from: number, until: number): BusySpan[] => [
   { of: 'host', fromNs: from * S, untilNs: until * S },
@@ -140,8 +140,7 @@ test("a trial's load has the headroom that its search has found", () => {
 })
 
 test('a trial whose return is known from another is not judged by its service after the heal', () => {
-  const change: Given['change'] = ({ what, at }) =>
-    what === 'write' && at >= 110 && at < 150 && { outcome: 'fail' }
+  const change = during('write', 110, 150, { outcome: 'fail' })
   expect(judge({ change, plan: { isReturnKnown: true } }).survived).toBe(true)
 })
 

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest'
 import type { OperationRecord } from '../../base/model/operation.ts'
 import { FAILED, UNRECORDED, writeAt } from '../testing/small-load.ts'
 import type { TrialPlan } from './record.ts'
-import { factsOf, type Given, judge } from './testing/small-trial.ts'
+import { during, factsOf, type Given, judge } from './testing/small-trial.ts'
 import { TrialHistory } from './trial-history.ts'
 import { evaluateUnservedSets } from './unserved-sets.ts'
 
@@ -98,6 +98,6 @@ test.for([
 
 test('Downtime that has broken its limit gets no second message about a set', () => {
   const change: Given['change'] = (one) =>
-    otherSet('latest')(one) || (one.what === 'write' && one.at >= 10 && one.at < 50 && FAILED)
+    otherSet('latest')(one) || during('write', 10, 50, FAILED)(one)
   expect(judge({ change }).problemKinds).toEqual(['over-limit'])
 })

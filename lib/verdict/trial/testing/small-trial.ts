@@ -39,6 +39,18 @@ export interface Given extends Pick<ClientsFacts, 'load' | 'background'> {
   readonly earlierWrites?: EarlierWrites
 }
 
+/** Changes the operations of one kind in a time, in some zones. */
+export const during =
+  (what: What, from: number, until: number, fields: Partial<OperationRecord>, zones = 'abc') =>
+  (one: Operation): Partial<OperationRecord> | false =>
+    one.what === what && one.at >= from && one.at < until && zones.includes(one.zone) && fields
+
+/** The reads from the fault until `readUntil` lack the writes of this time. */
+export const lacks =
+  (from: number, until: number, readUntil = Infinity): NonNullable<Given['shows']> =>
+  (write, read) =>
+    write.at < from || write.at >= until || read.at < 10 || read.at >= readUntil
+
 export function judge(given: Given = {}): ClientsVerdict['row'] & { verdict: ClientsVerdict } {
   const verdict = evaluateClients(factsOf(given))
   return { ...verdict.row, verdict }
