@@ -56,7 +56,7 @@ export function databasesOf(around: Surroundings): Database[] {
       : []
   })
   const byService = join(singles, ({ system, parts: [part] }) => {
-    const cluster = system?.clusterLabels?.map((key) => labelsOf(part)[key]).find(Boolean)
+    const cluster = clusterLabelOf(system, part)
     if (cluster !== undefined) return [cluster]
     // All Prometheus servers of a namespace have one Service, and so may the shards of a database.
     const { kind, name, madeFor, shared } = part
@@ -68,12 +68,8 @@ export function databasesOf(around: Surroundings): Database[] {
       system?.groupOf?.(around.configOf(part)),
     ]
   })
-  const byName = join(byService, ({ system, isWitness, parts: [{ name, kind }] }) => {
-    if (!system) return [name, kind]
-    // An operator's object describes a whole database, so the end of its name is no role.
-    return [isDatabaseKind(kind) && !isWitness ? name : name.replace(ROLE, '')]
-  })
-  return [...Map.groupBy(byName, scopeOf).values()]
+  return [...Map.groupBy(byService, scopeOf).values()]
+    .map((groups) => joinRoles(groups))
     .map((groups) => joinMembers(groups, around))
     .map((groups) => joinShards(groups))
     .map((groups) => joinListed(groups, around))
@@ -158,6 +154,29 @@ function join(groups: readonly Group[], keyOf: (group: Group) => [string, ...unk
     )
   }
   return [...joined.values()]
+}
+
+function clusterLabelOf(system: System | undefined, part: Part): string | undefined {
+  return system?.clusterLabels?.map((key) => labelsOf(part)[key]).find(Boolean)
+}
+
+/** Joins `db-primary` and `db-replica`, unless an operator has made them for different objects. */
+function joinRoles(groups: readonly Group[]): Group[] {
+  // An operator's object describes a whole database, so the end of its name is no role.
+  const stemOf = ({ name, isWitness, parts: [{ kind }] }: Group): string =>
+    isDatabaseKind(kind) && !isWitness ? name : name.replace(ROLE, '')
+  const makerOf = ({ system, parts: [part] }: Group): string | undefined =>
+    clusterLabelOf(system, part) ?? part.madeFor
+  const withData = Map.groupBy(
+    groups.filter(({ isWitness }) => !isWitness),
+    stemOf,
+  )
+  return join(groups, (group) => {
+    const { system, name, isWitness, parts } = group
+    if (!system) return [name, parts[0].kind]
+    const makers = new Set(withData.get(stemOf(group))?.map(makerOf))
+    return [makers.size > 1 && !isWitness ? name : stemOf(group)]
+  })
 }
 
 /** Joins `zk1`, `zk2` and `zk3` if they have one pod each, name one another, and elect a leader. */

@@ -1,0 +1,47 @@
+import { expect, test } from 'vitest'
+import { assess, nodes, workload } from '../survey/testing/objects.ts'
+
+/** A StatefulSet that an operator has made for the object with this uid. */
+function madeFor(uid, name, image, on, options = {}) {
+  const [set, ...rest] = workload(name, image, on, options)
+  const owner = { apiVersion: 'example.com/v1', kind: 'Database', name: uid, uid, controller: true }
+  return [{ ...set, metadata: { ...set.metadata, ownerReferences: [owner] } }, ...rest]
+}
+
+const labelled = (name, on) => workload(name, 'spilo', on, { labels: { 'cluster-name': name } })
+const partsOf = (...objects) => assess(nodes(), ...objects).map(({ parts }) => parts)
+
+test.for(['orders-replica', 'orders-standby'])(
+  'the StatefulSet %s of another object is a database of its own beside orders',
+  (name) => {
+    const apart = [['orders'], [name]]
+    const orders = madeFor('one', 'orders', 'mariadb', 'a1')
+    expect(partsOf(orders, madeFor('two', name, 'mariadb', 'b1 c1'))).toEqual(apart)
+    expect(partsOf(orders, workload(name, 'mariadb', 'b1 c1'))).toEqual(apart)
+    expect(partsOf(labelled('orders', 'a1'), labelled(name, 'b1 c1'))).toEqual(apart)
+  },
+)
+
+test("a neighbour with a role in its name doesn't hide that a database has one pod", () => {
+  const [orders] = assess(nodes(), labelled('orders', 'a1'), labelled('orders-standby', 'b1 c1'))
+  expect(orders.risks.map(({ id }) => id)).toContain('single-pod')
+})
+
+test('the StatefulSets of one object are one database', () => {
+  expect(
+    partsOf(
+      madeFor('one', 'cache-leader', 'redis', 'a1'),
+      madeFor('one', 'cache-follower', 'redis', 'b1 c1'),
+    ),
+  ).toEqual([['cache-follower', 'cache-leader']])
+})
+
+test('Sentinels belong to their servers, also if they have an object of their own', () => {
+  const sentinel = { container: { command: ['redis-sentinel'] } }
+  expect(
+    partsOf(
+      madeFor('one', 'cache', 'redis', 'a1 b1 c1'),
+      madeFor('two', 'cache-sentinel', 'redis', 'a1 b1 c1', sentinel),
+    ),
+  ).toEqual([['cache', 'cache-sentinel']])
+})
