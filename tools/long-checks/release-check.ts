@@ -9,7 +9,7 @@ const notInCi = labTests(INSTALL_ROOT).filter(({ tier }) => tier === 'release')
 const parts: readonly Part[] = [
   { name: 'smoke', minutes: 8, command: ['npm', 'test'], counts: 'step' },
   { name: 'check', minutes: 19, command: ['npm', 'run', 'check'], counts: 'step' },
-  { name: 'mutants', minutes: 60, command: ['node', 'test/mutants/main.ts'], counts: 'step' },
+  { name: 'mutants', minutes: 37, command: ['node', 'test/mutants/main.ts'], counts: 'step' },
   {
     name: 'lab',
     minutes: Math.ceil(secondsInPairs(notInCi) / 60),
