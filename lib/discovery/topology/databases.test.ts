@@ -1,15 +1,20 @@
 import { expect, test } from 'vitest'
-import { assess, nodes, workload } from '../survey/testing/objects.ts'
+import { assess, nodes, type TestObject, workload } from '../survey/testing/objects.ts'
 
 /** A StatefulSet that an operator has made for the object with this uid. */
-function madeFor(uid, name, image, on, options = {}) {
-  const [set, ...rest] = workload(name, image, on, options)
+function madeFor(uid: string, ...set: Parameters<typeof workload>): TestObject[] {
   const owner = { apiVersion: 'example.com/v1', kind: 'Database', name: uid, uid, controller: true }
-  return [{ ...set, metadata: { ...set.metadata, ownerReferences: [owner] } }, ...rest]
+  return workload(...set).map((one) =>
+    one.kind === 'StatefulSet'
+      ? { ...one, metadata: { namespace: 'shop', name: set[0], ownerReferences: [owner] } }
+      : one,
+  )
 }
 
-const labelled = (name, on) => workload(name, 'spilo', on, { labels: { 'cluster-name': name } })
-const partsOf = (...objects) => assess(nodes(), ...objects).map(({ parts }) => parts)
+const labelled = (name: string, on: string) =>
+  workload(name, 'spilo', on, { labels: { 'cluster-name': name } })
+const partsOf = (...objects: TestObject[][]) =>
+  assess(nodes(), ...objects).map(({ parts }) => parts)
 
 test.for(['orders-replica', 'orders-standby'])(
   'the StatefulSet %s of another object is a database of its own beside orders',
@@ -24,7 +29,7 @@ test.for(['orders-replica', 'orders-standby'])(
 
 test("a neighbour with a role in its name doesn't hide that a database has one pod", () => {
   const [orders] = assess(nodes(), labelled('orders', 'a1'), labelled('orders-standby', 'b1 c1'))
-  expect(orders.risks.map(({ id }) => id)).toContain('single-pod')
+  expect(orders?.risks.map(({ id }) => id)).toContain('single-pod')
 })
 
 test('the StatefulSets of one object are one database', () => {
