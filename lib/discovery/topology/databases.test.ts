@@ -50,3 +50,14 @@ test('Sentinels belong to their servers, also if they have an object of their ow
     ),
   ).toEqual([['cache', 'cache-sentinel']])
 })
+
+test('workloads that share a Service are joined with others by their own names', () => {
+  const peers = { serviceName: 'peers' }
+  expect(
+    partsOf(
+      workload('cache-primary', 'redis', 'a1', peers),
+      workload('cache-replica', 'redis', 'b1', peers),
+      workload('cache-standby', 'redis', 'c1'),
+    ),
+  ).toEqual([['cache-primary', 'cache-replica', 'cache-standby']])
+})

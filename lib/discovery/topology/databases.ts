@@ -163,7 +163,7 @@ function clusterLabelOf(system: System | undefined, part: Part): string | undefi
 /** Joins `db-primary` and `db-replica`, unless an operator has made them for different objects. */
 function joinRoles(groups: readonly Group[]): Group[] {
   // An operator's object describes a whole database, so the end of its name is no role.
-  const stemOf = ({ name, isWitness, parts: [{ kind }] }: Group): string =>
+  const stemOf = ({ isWitness, parts: [{ name, kind }] }: Group): string =>
     isDatabaseKind(kind) && !isWitness ? name : name.replace(ROLE, '')
   const makerOf = ({ system, parts: [part] }: Group): string | undefined =>
     clusterLabelOf(system, part) ?? part.madeFor
@@ -172,10 +172,10 @@ function joinRoles(groups: readonly Group[]): Group[] {
     stemOf,
   )
   return join(groups, (group) => {
-    const { system, name, isWitness, parts } = group
-    if (!system) return [name, parts[0].kind]
+    const [{ name, kind }] = group.parts
+    if (!group.system) return [name, kind]
     const makers = new Set(withData.get(stemOf(group))?.map(makerOf))
-    return [makers.size > 1 && !isWitness ? name : stemOf(group)]
+    return [makers.size > 1 && !group.isWitness ? name : stemOf(group)]
   })
 }
 
