@@ -2,7 +2,8 @@ import { isCertain } from '../../base/model/fact.ts'
 import { type Dependency, serversOf, type Topology, zonesOf } from '../../base/model/topology.ts'
 import { isReady } from '../topology/quorum.ts'
 import type { DiscoveredDatabase } from '../topology/discover.ts'
-import { sharedClaims } from '../topology/parts.ts'
+import { INSTANCE_LABEL } from '../topology/group.ts'
+import { objectOf, sharedClaims } from '../topology/parts.ts'
 import { isOnePerZone } from '../topology/spread.ts'
 import { aboutScripts } from './unread-scripts.ts'
 import { shownSystem } from '../topology/which-system.ts'
@@ -11,12 +12,20 @@ import { shownSystem } from '../topology/which-system.ts'
 export function doubtOf(subject: DiscoveredDatabase): string | undefined {
   return (
     aboutPods(subject) ??
+    aboutExport(subject) ??
     aboutReplication(subject) ??
+    aboutWorkloads(subject) ??
     aboutScripts(subject) ??
     aboutClaims(subject) ??
     aboutCluster(subject) ??
     aboutImage(subject)
   )
+}
+
+/** The pods of another database, such as a standby cluster, could hide a risk. */
+function aboutWorkloads({ isUnsure, parts }: DiscoveredDatabase): string | undefined {
+  if (!isUnsure) return undefined
+  return `Its workloads (${parts.map(({ name }) => name).join(', ')}) may be separate databases. If they are one, give their pods the same label ${INSTANCE_LABEL}, or let a run tell.`
 }
 
 /** A system that is only guessed may raise risks, but clears none. */
@@ -45,6 +54,11 @@ function aboutPods({ parts, members, outlook, topology }: DiscoveredDatabase): s
     return `Its anti-affinity allows one pod in each zone. With 3 zones, ${pending.length} of its ${members.length} pods can't start.`
   const [unplaced] = outlook.withoutZone
   return unplaced === undefined ? undefined : `The zone of ${unplaced} is unknown.`
+}
+
+function aboutExport({ parts, around }: DiscoveredDatabase): string | undefined {
+  if (!parts.some((part) => around.view.running?.has(objectOf(part)))) return undefined
+  return 'The files have its running pods, but no Nodes, so their zones are unknown. Export the Nodes and the PersistentVolumes too.'
 }
 
 function aboutReplication(subject: DiscoveredDatabase): string | undefined {

@@ -1,5 +1,11 @@
 import { expect, test } from 'vitest'
-import { assess, nodes, type TestObject, workload } from '../survey/testing/objects.ts'
+import {
+  assess,
+  nodes,
+  type TestObject,
+  type Workload,
+  workload,
+} from '../survey/testing/objects.ts'
 
 /** A StatefulSet that an operator has made for the object with this uid. */
 function madeFor(uid: string, ...set: Parameters<typeof workload>): TestObject[] {
@@ -60,4 +66,107 @@ test('workloads that share a Service are joined with others by their own names',
       workload('cache-standby', 'redis', 'c1'),
     ),
   ).toEqual([['cache-primary', 'cache-replica', 'cache-standby']])
+})
+
+const release = (name: string) => ({ 'app.kubernetes.io/instance': name })
+const mongo = (name: string, on: string, set: string, options: Workload = {}) =>
+  workload(name, 'mongo', on, { container: { args: ['--replSet', set] }, ...options })
+const resultsOf = (...objects: TestObject[][]) =>
+  assess(nodes(), ...objects).map(({ parts, result }) => [parts.join(' '), result])
+
+test.for<[string, string, Workload, Workload]>([
+  ['replica sets', 'standby', {}, {}],
+  ['replica sets of another controller', 'standby', { kind: 'PetSet' }, { kind: 'PetSet' }],
+  ['replica sets in one release', 'standby', { labels: release('a') }, { labels: release('a') }],
+  ['releases', 'orders', { labels: release('a') }, { labels: release('b') }],
+  [
+    'releases of an older chart',
+    'orders',
+    { labels: { release: 'a' } },
+    { labels: { release: 'b' } },
+  ],
+])('two %s are judged apart', ([, set, first, second]) => {
+  expect(
+    resultsOf(
+      mongo('orders', 'a1 a2 b1', 'orders', first),
+      mongo('orders-standby', 'b2 c1 c2', set, second),
+    ),
+  ).toEqual([
+    ['orders', 'at-risk'],
+    ['orders-standby', 'at-risk'],
+  ])
+})
+
+test.for<[string, string, Workload, Workload]>([
+  ['one release', 'no-risk-found', { labels: release('a') }, { labels: release('a') }],
+  ['a mention', 'no-risk-found', {}, { env: { SEED: 'orders-0.orders' } }],
+  ['only their names', 'cant-tell', {}, {}],
+  ["a schema's name", 'cant-tell', {}, { env: { SCHEMA: 'orders' } }],
+  [
+    'a mention across releases',
+    'cant-tell',
+    { labels: release('a') },
+    { labels: release('b'), env: { SOURCE: 'orders.shop.svc:27017' } },
+  ],
+])('workloads that are linked by %s give %s', ([, result, first, second]) => {
+  expect(
+    resultsOf(
+      mongo('orders', 'a1', 'rs0', first),
+      mongo('orders-secondary', 'b1 c1', 'rs0', second),
+    ),
+  ).toEqual([['orders orders-secondary', result]])
+})
+
+test('members that list each other are one database, also with different owners', () => {
+  const env = { MARIADB_GALERA_CLUSTER_ADDRESS: 'gcomm://orders' }
+  const [orders, ...others] = assess(
+    nodes(),
+    madeFor('one', 'orders', 'mariadb-galera', 'a1 b1 c1', { env }),
+    madeFor('two', 'orders-read', 'mariadb-galera', 'a1 a2', { env }),
+  )
+  expect(others).toEqual([])
+  expect(orders?.risks.map(({ id }) => id)).toContain('majority-in-one-zone')
+})
+
+test("a namesake doesn't split the workloads of one object", () => {
+  expect(
+    partsOf(
+      workload('cache', 'redis', 'a2'),
+      madeFor('one', 'cache-leader', 'redis', 'a1'),
+      madeFor('one', 'cache-follower', 'redis', 'b1 c1'),
+    ),
+  ).toEqual([['cache'], ['cache-follower', 'cache-leader']])
+})
+
+test('a Deployment and a StatefulSet of one release are one database, although only one shows its owner', () => {
+  const labels = release('cache')
+  expect(
+    partsOf(
+      workload('cache-master', 'redis', 'a1', { kind: 'Deployment', labels }),
+      madeFor('one', 'cache-replicas', 'redis', 'b1 c1', { labels }),
+    ),
+  ).toEqual([['cache-master', 'cache-replicas']])
+})
+
+test.for<[string, Workload]>([
+  ['mentions', { env: { PRIMARY: 'cache-master-0' } }],
+  ['shares a label with', { labels: { team: 'web' } }],
+])('a witness goes to the database that it %s, and not to its namesake', ([, options]) => {
+  const container = { command: ['redis-sentinel'] }
+  expect(
+    partsOf(
+      madeFor('one', 'cache', 'redis', 'a1'),
+      workload('cache-master', 'redis', 'b1 c1', { labels: { team: 'web' } }),
+      workload('cache-sentinel', 'redis', 'a1 b1 c1', { container, ...options }),
+    ),
+  ).toEqual([['cache'], ['cache-master', 'cache-sentinel']])
+})
+
+test("the arbiter of another replica set doesn't give a set its majority", () => {
+  expect(
+    resultsOf(
+      mongo('orders', 'a1 b1', 'new', { labels: release('new') }),
+      mongo('orders-arbiter', 'c1', 'old'),
+    ),
+  ).toContainEqual(['orders', 'at-risk'])
 })

@@ -1,6 +1,8 @@
 import { derived, type Fact, guessed, isCertain, parsed } from '../../base/model/fact.ts'
 import { Configuration } from '../server-config/configuration.ts'
-import { identify, isDatabaseKind, systemOfImage } from './catalog.ts'
+import { identify, systemOfImage } from './catalog.ts'
+import { type Group, INSTANCE_LABEL, merge } from './group.ts'
+import { clusterLabelOf, joinRoles } from './join-roles.ts'
 import type { Layout } from './layout.ts'
 import { outlineMode } from './outline-mode.ts'
 import type { Member, Part } from './parts.ts'
@@ -10,25 +12,11 @@ import type { Mode, Role, System } from './system.ts'
 import { hostsIn, listedMembers } from './listed-members.ts'
 import { guessedSystem, hasDataServer, shownSystem } from './which-system.ts'
 
-export interface Database extends Layout {
+export interface Database extends Layout, Pick<Group, 'isUnsure'> {
   readonly system: System | undefined
   readonly mode: Mode
 }
 
-interface Group {
-  readonly system: System | undefined
-  readonly name: string
-  readonly isWitness: boolean
-  readonly parts: [Part, ...Part[]]
-  /** Set if only a script says that its workloads belong together. */
-  readonly isGuessed?: boolean
-}
-
-export const INSTANCE_LABEL = 'app.kubernetes.io/instance'
-
-/** What charts add to the names of the workloads of one database. */
-const ROLE =
-  /^rf[rs]-|-(arb(iter)?|garbd?|hidden|nv|sentinel|masters?|primary|primaries|leaders?|source|replicas?|secondary|slaves?|standby|followers?|read|controllers?|brokers?|data|ingest|coordinating)$/
 /** `-1` or `-a`: the end of the name of a workload that is one member. */
 const NUMBER = /-?\d+$|-[a-f]$/
 /** The same for a shard, or the end of a zone's name: `-1a`. */
@@ -69,7 +57,7 @@ export function databasesOf(around: Surroundings): Database[] {
     ]
   })
   return [...Map.groupBy(byService, scopeOf).values()]
-    .map((groups) => joinRoles(groups))
+    .map((groups) => joinRoles(groups, around))
     .map((groups) => joinMembers(groups, around))
     .map((groups) => joinShards(groups))
     .map((groups) => joinListed(groups, around))
@@ -148,35 +136,9 @@ function join(groups: readonly Group[], keyOf: (group: Group) => [string, ...unk
     const key = keyOf(group)
     const text = JSON.stringify([scopeOf(group), key])
     const first = joined.get(text)
-    joined.set(
-      text,
-      first ? { ...first, name: key[0], parts: [...first.parts, ...group.parts] } : group,
-    )
+    joined.set(text, first ? { ...merge(first, group), name: key[0] } : group)
   }
   return [...joined.values()]
-}
-
-function clusterLabelOf(system: System | undefined, part: Part): string | undefined {
-  return system?.clusterLabels?.map((key) => labelsOf(part)[key]).find(Boolean)
-}
-
-/** Joins `db-primary` and `db-replica`, unless an operator has made them for different objects. */
-function joinRoles(groups: readonly Group[]): Group[] {
-  // An operator's object describes a whole database, so the end of its name is no role.
-  const stemOf = ({ isWitness, parts: [{ name, kind }] }: Group): string =>
-    isDatabaseKind(kind) && !isWitness ? name : name.replace(ROLE, '')
-  const makerOf = ({ system, parts: [part] }: Group): string | undefined =>
-    clusterLabelOf(system, part) ?? part.madeFor
-  const withData = Map.groupBy(
-    groups.filter(({ isWitness }) => !isWitness),
-    stemOf,
-  )
-  return join(groups, (group) => {
-    const [{ name, kind }] = group.parts
-    if (!group.system) return [name, kind]
-    const makers = new Set(withData.get(stemOf(group))?.map(makerOf))
-    return [makers.size > 1 && !group.isWitness ? name : stemOf(group)]
-  })
 }
 
 /** Joins `zk1`, `zk2` and `zk3` if they have one pod each, name one another, and elect a leader. */
@@ -250,13 +212,8 @@ function joinListed(groups: readonly Group[], around: Surroundings): readonly Gr
       [...linked].map(({ parts }) => system.groupOf?.(around.configOf(parts[0]))),
     )
     if (!home || others.length === 0 || sets.size > 1) continue
-    const joined: Group = {
-      ...home,
-      parts: [...home.parts, ...others.flatMap(({ parts }) => parts)],
-      isGuessed:
-        (!isCertain(link) && others.some(({ isWitness }) => !isWitness)) ||
-        [...linked].some(({ isGuessed }) => isGuessed),
-    }
+    const isGuessed = !isCertain(link) && others.some(({ isWitness }) => !isWitness)
+    const joined = others.reduce(merge, isGuessed ? { ...home, isGuessed } : home)
     for (const [group, old] of homes) if (linked.has(old)) homes.set(group, joined)
   }
   return [...new Set(homes.values())]
@@ -275,10 +232,9 @@ function withWitnesses(groups: readonly Group[], around: Surroundings): Group[] 
       const [only, ...others] = databases.length > 1 ? databases.filter(isNamed) : databases
       return only && others.length === 0 ? only : group
     }
-    return [...Map.groupBy(release, homeOf)].map(([home, all]) => ({
-      ...home,
-      parts: [...home.parts, ...all.flatMap((one) => (one === home ? [] : one.parts))],
-    }))
+    return [...Map.groupBy(release, homeOf)].map(([home, all]) =>
+      all.filter((one) => one !== home).reduce(merge, home),
+    )
   })
 }
 
@@ -342,6 +298,7 @@ function databaseOf({ system, name, parts, ...group }: Group, around: Surroundin
     system,
     mode,
     modeSource,
+    isUnsure: group.isUnsure === true,
     config,
     members,
     voters: hasVotes ? those('votes') : [],

@@ -160,7 +160,8 @@ function partOfOpaque({ kind = '', metadata = {} }: KubernetesObject): Part {
 }
 
 /** The workload of a pod; undefined for pods of StatefulSets and of nodes, and for pods that end. */
-function ownerOf({ metadata = {}, spec, status }: V1Pod): Owner | undefined {
+function ownerOf(pod: V1Pod): Owner | undefined {
+  const { metadata = {}, spec, status } = pod
   // Pods of pipelines have claims, too, but they end.
   if ((spec?.restartPolicy ?? 'Always') !== 'Always') return undefined
   const owner = metadata.ownerReferences?.find(({ controller }) => controller)
@@ -172,9 +173,14 @@ function ownerOf({ metadata = {}, spec, status }: V1Pod): Owner | undefined {
     metadata.deletionTimestamp !== undefined ||
     status?.phase === 'Failed' ||
     status?.phase === 'Succeeded'
-  if (isReplaced) return undefined
-  const suffix = `-${metadata.labels?.['pod-template-hash']}`
-  return owner.name.endsWith(suffix)
+  return isReplaced ? undefined : controllerOf(pod)
+}
+
+/** The object that keeps a pod running. For the ReplicaSet of a Deployment, that is the Deployment. */
+export function controllerOf({ metadata }: V1Pod): Owner | undefined {
+  const owner = metadata?.ownerReferences?.find(({ controller }) => controller)
+  const suffix = `-${metadata?.labels?.['pod-template-hash']}`
+  return owner?.kind === 'ReplicaSet' && owner.name.endsWith(suffix)
     ? { kind: 'Deployment', name: owner.name.slice(0, -suffix.length) }
     : owner
 }

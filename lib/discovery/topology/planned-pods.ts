@@ -26,6 +26,7 @@ import { findStorageClass, storageClassOf } from '../../cluster/kube/storage-cla
 import { localDisksNamed, localDisksOf } from '../../cluster/manifests/transform/local-classes.ts'
 import { claimNameOf } from '../../cluster/manifests/workload/set-names.ts'
 import { resourceOf, systemOfImage } from './catalog.ts'
+import { controllerOf } from './parts.ts'
 import type { ClusterView } from './read-cluster.ts'
 
 export interface Kinds {
@@ -61,7 +62,10 @@ const NETWORK_STORAGE = /\b(efs|nfs|smb|fsx|file|azurefile|filestore|rwx|longhor
 export function plannedPods(
   all: All,
   custom: readonly ManifestObject[],
-): Pick<ClusterView, 'pods' | 'clientPods' | 'volumes' | 'localClaims' | 'earlyClaims'> {
+): Pick<
+  ClusterView,
+  'pods' | 'clientPods' | 'volumes' | 'localClaims' | 'earlyClaims' | 'running'
+> {
   const claims: V1PersistentVolumeClaim[] = []
   const podsOf = (
     owner: KubernetesObject,
@@ -111,9 +115,17 @@ export function plannedPods(
     })
   const podsOfSet = (owner: KubernetesObject, { spec }: V1StatefulSet): V1Pod[] =>
     podsOf(owner, spec?.template, spec?.replicas, spec?.ordinals?.start, spec?.volumeClaimTemplates)
-  // An export of a namespace also has the ReplicaSets of its Deployments.
+  // An export of a namespace also has the ReplicaSets and the pods of its workloads.
   const bare = [...all('ReplicaSet'), ...all('ReplicationController')].filter(
     (one) => !isOwned(one),
+  )
+  const planned = new Set(
+    [
+      ...all('StatefulSet'),
+      ...all('Deployment'),
+      ...bare,
+      ...custom.map(({ object }) => object),
+    ].map(({ kind, metadata }) => `${kind}/${keyOf(metadata)}`),
   )
   const pods = [
     ...all('StatefulSet').flatMap((set) =>
@@ -123,7 +135,7 @@ export function plannedPods(
       podsOf(one, one.spec?.template, one.spec?.replicas),
     ),
     ...all('Pod')
-      .filter(isServer)
+      .filter((pod) => isServer(pod) && !planned.has(workloadOf(pod)))
       .flatMap((pod) => podsOf(pod, pod)),
     ...all('Job').flatMap((job) => podsOf(job, job.spec?.template, podsAtOnce(job.spec))),
     ...custom.flatMap((one) =>
@@ -143,11 +155,22 @@ export function plannedPods(
     volumes,
     localClaims,
     earlyClaims: earlyAmong(claims, volumes, classes),
+    running: new Set(
+      all('Pod')
+        .filter((pod) => isOwned(pod) && pod.spec?.nodeName)
+        .map(workloadOf),
+    ),
   }
 }
 
 function keyOf(one?: { namespace?: string; name?: string }): string {
   return `${one?.namespace}/${one?.name}`
+}
+
+/** `StatefulSet/shop/db` */
+function workloadOf(pod: V1Pod): string {
+  const { kind, name } = controllerOf(pod) ?? {}
+  return `${kind}/${pod.metadata?.namespace}/${name}`
 }
 
 /** By default a class makes a volume at once, in any of its zones. Written volumes and network storage don't count. */

@@ -56,6 +56,8 @@ export interface ClusterView {
   readonly localClaims?: ReadonlySet<string>
   /** The claims of manifests that get a zone before their pod does, each with the name of its class. */
   readonly earlyClaims?: ReadonlyMap<string, string>
+  /** The workloads whose running pods are among the manifests, as `Kind/namespace/name`. */
+  readonly running?: ReadonlySet<string>
 }
 
 /**

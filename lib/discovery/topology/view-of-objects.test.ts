@@ -107,3 +107,16 @@ test.for<[TestObject[], string]>([
 ])('a wrong field is named with its place', ([objects, message]) => {
   expect(() => assess(objects)).toThrow(`db.yaml:1: ${message}`)
 })
+
+test('an export with running pods but no Nodes has each database once, and clears none', () => {
+  const [statefulSet, ...running] = workload('db', 'mariadb-galera', 'a1 a2 b1', {
+    spec: {
+      topologySpreadConstraints: [{ ...spread, labelSelector: { matchLabels: { app: 'db' } } }],
+    },
+  })
+  const manifests = statefulSet ? [statefulSet] : []
+  expect(assess(manifests)).toMatchObject([{ name: 'db', result: 'no-risk-found' }])
+  expect(assess(manifests, running)).toMatchObject([
+    { name: 'db', result: 'cant-tell', reason: expect.stringContaining('but no Nodes') },
+  ])
+})

@@ -1,7 +1,7 @@
 import type { V1Pod } from '@kubernetes/client-node'
 import { parseImage } from '../../../base/std/image-name.ts'
 import { claimsOf } from '../../../cluster/kube/pod-state.ts'
-import { INSTANCE_LABEL } from '../../../discovery/topology/databases.ts'
+import { INSTANCE_LABEL } from '../../../discovery/topology/group.ts'
 import { hasVolumes, type Neighbour } from './neighbour.ts'
 
 /**

@@ -1,0 +1,153 @@
+/**
+ * Joins workloads such as `db-primary` and `db-replica`. Their names only propose that. In doubt they
+ * stay apart, because the pods of another database could hide a risk.
+ */
+import { isCertain } from '../../base/model/fact.ts'
+import { isDatabaseKind } from './catalog.ts'
+import { type Group, INSTANCE_LABEL, merge } from './group.ts'
+import { listedMembers } from './listed-members.ts'
+import type { Part } from './parts.ts'
+import { labelsOf } from './settings.ts'
+import type { Surroundings } from './surroundings.ts'
+import type { System } from './system.ts'
+
+/** What charts add to the names of the workloads of one database. */
+const ROLE =
+  /^rf[rs]-|-(arb(iter)?|garbd?|hidden|nv|sentinel|masters?|primary|primaries|leaders?|source|replicas?|secondary|slaves?|standby|followers?|read|controllers?|brokers?|data|ingest|coordinating)$/
+
+/** @param groups those of one system in one namespace */
+export function joinRoles(groups: readonly Group[], around: Surroundings): Group[] {
+  return [...Map.groupBy(groups, stemOf)].flatMap(([stem, siblings]): Group[] => {
+    if (siblings.length === 1 || !siblings[0]?.system) return siblings
+    const databases = joinServers(
+      siblings.filter(({ isWitness }) => !isWitness),
+      around,
+    )
+    const witnesses = Map.groupBy(
+      siblings.filter(({ isWitness }) => isWitness),
+      (witness) => homeOf(witness, databases, around),
+    )
+    const joined = [
+      ...databases.map((one) => (witnesses.get(one) ?? []).reduce(merge, one)),
+      ...joinServers(witnesses.get(undefined) ?? [], around),
+    ]
+    return joined.length === 1 ? joined.map((one) => ({ ...one, name: stem })) : joined
+  })
+}
+
+export function clusterLabelOf(system: System | undefined, part: Part): string | undefined {
+  return system?.clusterLabels?.map((key) => labelsOf(part)[key]).find(Boolean)
+}
+
+/** An operator's object describes a whole database, so the end of its name is no role. */
+function stemOf({ isWitness, parts: [{ name, kind }] }: Group): string {
+  return isDatabaseKind(kind) && !isWitness ? name : name.replace(ROLE, '')
+}
+
+/**
+ * They are one database if they have the same origin, or if one lists the other as a member. Without
+ * an origin, a mention is enough. A mention or the lack of an origin alone joins them only in doubt.
+ */
+function joinServers(groups: readonly Group[], around: Surroundings): Group[] {
+  const joinIf = (some: readonly Group[], links: (a: Group, b: Group) => boolean): Group[] =>
+    some.reduce<Group[]>((found, group) => {
+      const joined = found.reduce(
+        (one, other) =>
+          !areOfTwoSets(one, other, around) && (links(one, other) || links(other, one))
+            ? merge(other, one)
+            : one,
+        group,
+      )
+      return [...found.filter(({ parts }) => !joined.parts.includes(parts[0])), joined]
+    }, [])
+  const sure = joinIf(
+    groups,
+    (a, b) =>
+      lists(a, b, around) ||
+      (hasOrigin(a) ? haveSameOrigin(a, b) : !hasOrigin(b) && mentions(a, b, around)),
+  )
+  return joinIf(sure, (a, b) => mentions(a, b, around) || !(hasOrigin(a) || hasOrigin(b))).map(
+    (one) => (sure.includes(one) ? one : { ...one, isUnsure: true }),
+  )
+}
+
+/** Whether their labels or settings give them the names of different clusters. */
+function areOfTwoSets(a: Group, b: Group, around: Surroundings): boolean {
+  const differ = (nameOf: (part: Part) => string | undefined): boolean =>
+    new Set([...a.parts, ...b.parts].flatMap((part) => nameOf(part) ?? [])).size > 1
+  return (
+    differ((part) => clusterLabelOf(a.system, part)) ||
+    differ((part) => a.system?.groupOf?.(around.configOf(part)))
+  )
+}
+
+/** Older charts have the label `release`. */
+function releaseOf(part: Part): string | undefined {
+  return labelsOf(part)[INSTANCE_LABEL] ?? labelsOf(part)['release']
+}
+
+/** Whether it shows the operator's object or the release that has made it. */
+function hasOrigin({ system, parts }: Group): boolean {
+  return parts.some((part) => clusterLabelOf(system, part) ?? releaseOf(part) ?? part.madeFor)
+}
+
+function haveSameOrigin({ system, parts: some }: Group, { parts: others }: Group): boolean {
+  return some.some((a) =>
+    others.some(
+      (b) =>
+        clusterLabelOf(system, a) === clusterLabelOf(system, b) &&
+        releaseOf(a) === releaseOf(b) &&
+        // Only a StatefulSet shows its owner.
+        (a.madeFor === b.madeFor || (a.kind !== b.kind && releaseOf(a) !== undefined)),
+    ),
+  )
+}
+
+/** The names of its pods, and of the Services that lead to them. */
+function hostsOf({ parts }: Group, around: Surroundings): string[] {
+  const pods = parts.flatMap(({ members }) => members)
+  const services = pods.flatMap(({ pod }) => (pod ? around.servicesOf(pod) : []))
+  return [
+    ...pods.map(({ name }) => name),
+    ...parts.flatMap(({ shared }) => shared.serviceName || []),
+    ...new Set(services.flatMap(({ metadata }) => metadata?.name ?? [])),
+  ]
+}
+
+/** Whether a setting has the other among the members of its cluster. */
+function lists({ system, parts }: Group, other: Group, around: Surroundings): boolean {
+  const hosts = hostsOf(other, around)
+  return parts
+    .flatMap((part) => listedMembers(system?.pitfalls, around.configOf(part)))
+    .some((host) => isCertain(host) && hosts.includes(host.value))
+}
+
+/** Whether its scripts, files or variables have a host of the other. */
+function mentions({ parts }: Group, other: Group, around: Surroundings): boolean {
+  // Without its domain or a port, `orders` may also be the name of a schema or a user.
+  const asHost = `(\\.${RegExp.escape(parts[0].shared.namespace)}|[: ]\\d+)`
+  const hosts = hostsOf(other, around).map(
+    (host) => RegExp.escape(host) + (host === stemOf(other) ? asHost : ''),
+  )
+  const mention = new RegExp(`(?<![\\w-])(${hosts.join('|')})(?![\\w-])`)
+  return hosts.length > 0 && parts.some((part) => around.configOf(part).mentions(mention))
+}
+
+/** The database that a witness mentions, or else the one with most of its labels, or else its namesake. */
+function homeOf(
+  witness: Group,
+  databases: readonly Group[],
+  around: Surroundings,
+): Group | undefined {
+  const labels = Object.entries(labelsOf(witness.parts[0]))
+  const scores: readonly ((one: Group) => number)[] = [
+    (one) => Number(mentions(witness, one, around)),
+    ({ parts }) => labels.filter(([key, value]) => labelsOf(parts[0])[key] === value).length,
+    ({ name }) => Number(name === stemOf(witness)),
+  ]
+  const best = scores.reduce(
+    (left, scoreOf) => left.filter((one) => left.every((other) => scoreOf(one) >= scoreOf(other))),
+    databases.filter((one) => !areOfTwoSets(one, witness, around)),
+  )
+  return best.length === 1 ? best[0] : undefined
+}
