@@ -262,3 +262,14 @@ test('a database takes the namespace of its folder or of named files, and of no 
   expect(await namesIn('.')).toEqual(['default/orders', 'default/top', 'monitoring/metrics'])
   expect(await namesIn('monitoring', 'shop')).toEqual(['monitoring/metrics', 'monitoring/orders'])
 })
+
+test('a namespace without a database suggests leaving the flag out', async () => {
+  const file = [
+    repositoryOf({
+      'db.yaml': { ...postgres('orders'), metadata: { name: 'orders', namespace: 'shop' } },
+    }),
+  ]
+  const advice = 'Leave out --namespace'
+  expect(surveyText(await makeSurvey({ file, namespace: 'shpo' }))).toContain(advice)
+  expect(surveyText(await makeSurvey({ file, namespace: 'shop' }))).not.toContain(advice)
+})

@@ -147,7 +147,11 @@ function headline(survey: Survey, others: readonly Assessment[]): string[] {
       `${source}${namespace === null ? '' : `, namespace ${namespace}`}: ${counts.join(', ') || 'no databases'}${within}.${unread}${nodes}`,
     ),
     ...(isPlanned && counts.length === 0
-      ? [WHAT_COUNTS, ...paragraph(mentionsText(survey.mentions), '').filter(Boolean)]
+      ? [
+          ...(namespace === null ? [] : ['Leave out --namespace to survey all namespaces.']),
+          WHAT_COUNTS,
+          ...paragraph(mentionsText(survey.mentions), '').filter(Boolean),
+        ]
       : []),
   ]
 }
