@@ -181,7 +181,7 @@ function writeQuorumOf(
     return guessed({ servers: count, reason, fix })
   }
   if (!hasArbiter) return undefined
-  const quorum = { servers: majority, fix: REPLACE_ARBITER }
+  const quorum = { servers: majority, among: counted, fix: REPLACE_ARBITER }
   if (isDefaultWeak && defaultConcern !== 'majority')
     return parsed({ ...quorum, reason: 'An arbiter has no data.', onlyWith: 'w: "majority"' })
   const reason = `${defaultConcern === undefined ? 'By default' : 'Because of a script'}, writes to ${name} wait for w: "majority", which needs ${majority} members with data. An arbiter has none.`

@@ -71,6 +71,10 @@ test('workloads that share a Service are joined with others by their own names',
 const release = (name: string) => ({ 'app.kubernetes.io/instance': name })
 const mongo = (name: string, on: string, set: string, options: Workload = {}) =>
   workload(name, 'mongo', on, { container: { args: ['--replSet', set] }, ...options })
+const ofChart = (instance: string, name: string) => ({
+  labels: release(instance),
+  env: { MONGODB_INITIAL_PRIMARY_HOST: `${name}-0.${name}` },
+})
 const resultsOf = (...objects: TestObject[][]) =>
   assess(nodes(), ...objects).map(({ parts, result }) => [parts.join(' '), result])
 
@@ -78,13 +82,8 @@ test.for<[string, string, Workload, Workload]>([
   ['replica sets', 'standby', {}, {}],
   ['replica sets of another controller', 'standby', { kind: 'PetSet' }, { kind: 'PetSet' }],
   ['replica sets in one release', 'standby', { labels: release('a') }, { labels: release('a') }],
-  ['releases', 'orders', { labels: release('a') }, { labels: release('b') }],
-  [
-    'releases of an older chart',
-    'orders',
-    { labels: { release: 'a' } },
-    { labels: { release: 'b' } },
-  ],
+  ['releases', 'orders', ofChart('a', 'orders'), ofChart('b', 'orders-standby')],
+  ['aliases of a chart', 'orders', ofChart('a', 'orders'), ofChart('a', 'orders-standby')],
 ])('two %s are judged apart', ([, set, first, second]) => {
   expect(
     resultsOf(
@@ -101,6 +100,14 @@ test.for<[string, string, Workload, Workload]>([
   ['one release', 'no-risk-found', { labels: release('a') }, { labels: release('a') }],
   ['a mention', 'no-risk-found', {}, { env: { SEED: 'orders-0.orders' } }],
   ['only their names', 'cant-tell', {}, {}],
+  ['their names across releases', 'cant-tell', { labels: release('a') }, { labels: release('b') }],
+  ['their names, with one release', 'cant-tell', { labels: release('a') }, {}],
+  [
+    'a release of an older chart',
+    'no-risk-found',
+    { labels: { release: 'a' } },
+    { labels: { release: 'a' } },
+  ],
   ["a schema's name", 'cant-tell', {}, { env: { SCHEMA: 'orders' } }],
   [
     'a mention across releases',
@@ -169,4 +176,18 @@ test("the arbiter of another replica set doesn't give a set its majority", () =>
       mongo('orders-arbiter', 'c1', 'old'),
     ),
   ).toContainEqual(['orders', 'at-risk'])
+})
+
+test('a member without a vote confirms no write for a majority', () => {
+  const part = (role: string, on: string) =>
+    mongo(`rs0-${role}`, on, 'rs0', {
+      labels: { ...release('a'), role: role === 'nv' ? 'nonVoting' : role },
+    })
+  const [found] = assess(
+    nodes(),
+    part('primary', 'a1 b1 b2 c1'),
+    part('arbiter', 'a2'),
+    part('nv', 'c2'),
+  )
+  expect(found?.risks.map(({ id }) => id)).toContain('commits-need-zone')
 })

@@ -1,6 +1,6 @@
 /**
- * Joins workloads such as `db-primary` and `db-replica`. Their names only propose that. In doubt they
- * stay apart, because the pods of another database could hide a risk.
+ * Joins workloads such as `db-primary` and `db-replica`. Their names only propose that. A join
+ * without evidence clears nothing, because the pods of another database could hide a risk.
  */
 import { isCertain } from '../../base/model/fact.ts'
 import { isDatabaseKind } from './catalog.ts'
@@ -14,6 +14,7 @@ import type { System } from './system.ts'
 /** What charts add to the names of the workloads of one database. */
 const ROLE =
   /^rf[rs]-|-(arb(iter)?|garbd?|hidden|nv|sentinel|masters?|primary|primaries|leaders?|source|replicas?|secondary|slaves?|standby|followers?|read|controllers?|brokers?|data|ingest|coordinating)$/
+const PLAIN = /^(StatefulSet|Deployment|ReplicaSet|ReplicationController|Pod)$/
 
 /** @param groups those of one system in one namespace */
 export function joinRoles(groups: readonly Group[], around: Surroundings): Group[] {
@@ -44,10 +45,7 @@ function stemOf({ isWitness, parts: [{ name, kind }] }: Group): string {
   return isDatabaseKind(kind) && !isWitness ? name : name.replace(ROLE, '')
 }
 
-/**
- * They are one database if they have the same origin, or if one lists the other as a member. Without
- * an origin, a mention is enough. A mention or the lack of an origin alone joins them only in doubt.
- */
+/** lib/discovery/README.md has these rules as a table. */
 function joinServers(groups: readonly Group[], around: Surroundings): Group[] {
   const joinIf = (some: readonly Group[], links: (a: Group, b: Group) => boolean): Group[] =>
     some.reduce<Group[]>((found, group) => {
@@ -66,18 +64,21 @@ function joinServers(groups: readonly Group[], around: Surroundings): Group[] {
       lists(a, b, around) ||
       (hasOrigin(a) ? haveSameOrigin(a, b) : !hasOrigin(b) && mentions(a, b, around)),
   )
-  return joinIf(sure, (a, b) => mentions(a, b, around) || !(hasOrigin(a) || hasOrigin(b))).map(
+  return joinIf(sure, (a, b) => !(hasOperator(a) || hasOperator(b)) || mentions(a, b, around)).map(
     (one) => (sure.includes(one) ? one : { ...one, isUnsure: true }),
   )
 }
 
-/** Whether their labels or settings give them the names of different clusters. */
+/** Whether they have the names of different clusters, or each lists only its own members. */
 function areOfTwoSets(a: Group, b: Group, around: Surroundings): boolean {
   const differ = (nameOf: (part: Part) => string | undefined): boolean =>
     new Set([...a.parts, ...b.parts].flatMap((part) => nameOf(part) ?? [])).size > 1
+  const isWhole = (one: Group, other: Group): boolean =>
+    lists(one, one, around) && !lists(one, other, around)
   return (
     differ((part) => clusterLabelOf(a.system, part)) ||
-    differ((part) => a.system?.groupOf?.(around.configOf(part)))
+    differ((part) => a.system?.groupOf?.(around.configOf(part))) ||
+    (isWhole(a, b) && isWhole(b, a))
   )
 }
 
@@ -86,7 +87,14 @@ function releaseOf(part: Part): string | undefined {
   return labelsOf(part)[INSTANCE_LABEL] ?? labelsOf(part)['release']
 }
 
-/** Whether it shows the operator's object or the release that has made it. */
+/** An operator makes a whole database, and so does a controller with a kind of its own. */
+function hasOperator({ system, parts }: Group): boolean {
+  return parts.some(
+    (part) =>
+      (clusterLabelOf(system, part) ?? part.madeFor) !== undefined || !PLAIN.test(part.kind),
+  )
+}
+
 function hasOrigin({ system, parts }: Group): boolean {
   return parts.some((part) => clusterLabelOf(system, part) ?? releaseOf(part) ?? part.madeFor)
 }

@@ -136,7 +136,7 @@ export function plannedPods(
     ),
     ...all('Pod')
       .filter((pod) => isServer(pod) && !planned.has(workloadOf(pod)))
-      .flatMap((pod) => podsOf(pod, pod)),
+      .flatMap((pod) => podsOf(pod, isRunning(pod) ? withoutNode(pod) : pod)),
     ...all('Job').flatMap((job) => podsOf(job, job.spec?.template, podsAtOnce(job.spec))),
     ...custom.flatMap((one) =>
       podsOfSet(one.object, resourceOf(one.object)?.expand(one)[0]?.object ?? {}),
@@ -157,14 +157,24 @@ export function plannedPods(
     earlyClaims: earlyAmong(claims, volumes, classes),
     running: new Set(
       all('Pod')
-        .filter((pod) => isOwned(pod) && pod.spec?.nodeName)
-        .map(workloadOf),
+        .filter(isRunning)
+        .flatMap((pod) => [workloadOf(pod), `Pod/${keyOf(pod.metadata)}`]),
     ),
   }
 }
 
 function keyOf(one?: { namespace?: string; name?: string }): string {
   return `${one?.namespace}/${one?.name}`
+}
+
+/** Whether it comes from an export, in which the scheduler and not a person has chosen its node. */
+function isRunning(pod: V1Pod): boolean {
+  return isOwned(pod) && pod.spec?.nodeName !== undefined
+}
+
+function withoutNode({ metadata = {}, spec }: V1Pod): V1PodTemplateSpec {
+  const { nodeName: _nodeName, ...rest } = spec ?? { containers: [] }
+  return { metadata, spec: rest }
 }
 
 /** `StatefulSet/shop/db` */

@@ -120,3 +120,14 @@ test('an export with running pods but no Nodes has each database once, and clear
     { name: 'db', result: 'cant-tell', reason: expect.stringContaining('but no Nodes') },
   ])
 })
+
+test("the nodes of an operator's running pods don't tie them to one zone", () => {
+  const pods = workload('db', 'mariadb-galera', 'a1 b1 c1', {
+    kind: 'InstanceSet',
+    spec: { subdomain: 'db' },
+  })
+  const [found, ...others] = assess(pods)
+  expect(others).toEqual([])
+  expect(found?.risks.map(({ id }) => id)).not.toContain('majority-in-one-zone')
+  expect(found?.doubt).toContain('but no Nodes')
+})
