@@ -119,22 +119,18 @@ export function plannedPods(
   const bare = [...all('ReplicaSet'), ...all('ReplicationController')].filter(
     (one) => !isOwned(one),
   )
+  const sets = all('StatefulSet')
+  const replicated = [...all('Deployment'), ...bare]
+  const given = all('Pod')
   const planned = new Set(
-    [
-      ...all('StatefulSet'),
-      ...all('Deployment'),
-      ...bare,
-      ...custom.map(({ object }) => object),
-    ].map(({ kind, metadata }) => `${kind}/${keyOf(metadata)}`),
+    [...sets, ...replicated, ...custom.map(({ object }) => object)].map(
+      ({ kind, metadata }) => `${kind}/${keyOf(metadata)}`,
+    ),
   )
   const pods = [
-    ...all('StatefulSet').flatMap((set) =>
-      podsOfSet(Object.assign({}, set, { apiVersion: 'apps/v1' }), set),
-    ),
-    ...[...all('Deployment'), ...bare].flatMap((one) =>
-      podsOf(one, one.spec?.template, one.spec?.replicas),
-    ),
-    ...all('Pod')
+    ...sets.flatMap((set) => podsOfSet(Object.assign({}, set, { apiVersion: 'apps/v1' }), set)),
+    ...replicated.flatMap((one) => podsOf(one, one.spec?.template, one.spec?.replicas)),
+    ...given
       .filter((pod) => isServer(pod) && !planned.has(workloadOf(pod)))
       .flatMap((pod) => podsOf(pod, isRunning(pod) ? withoutNode(pod) : pod)),
     ...all('Job').flatMap((job) => podsOf(job, job.spec?.template, podsAtOnce(job.spec))),
@@ -146,9 +142,7 @@ export function plannedPods(
   const volumes = volumesOf(claims, all)
   const classes = all('StorageClass')
   const localClaims = localAmong(claims, volumes, classes)
-  const clientPods = all('Pod').filter(
-    (pod) => !isServer(pod) && !isOwned(pod) && !isForTrying(pod),
-  )
+  const clientPods = given.filter((pod) => !isServer(pod) && !isOwned(pod) && !isForTrying(pod))
   return {
     pods,
     clientPods,
@@ -156,9 +150,7 @@ export function plannedPods(
     localClaims,
     earlyClaims: earlyAmong(claims, volumes, classes),
     running: new Set(
-      all('Pod')
-        .filter(isRunning)
-        .flatMap((pod) => [workloadOf(pod), `Pod/${keyOf(pod.metadata)}`]),
+      given.filter(isRunning).flatMap((pod) => [workloadOf(pod), `Pod/${keyOf(pod.metadata)}`]),
     ),
   }
 }
