@@ -1,11 +1,11 @@
 import type { V1ObjectMeta } from '@kubernetes/client-node'
+import { INSTANCE_LABEL } from '../topology/group.ts'
 import { labelsOf } from '../topology/settings.ts'
 import { podsIn } from './candidates.ts'
 import type { Candidate } from './candidate.ts'
 
 /** Labels by which operators name one database: `cnpg.io/cluster`, `cluster-name`. */
 const CLUSTER_LABEL = /(^|\/)cluster(-?name)?$/i
-const RELEASE_LABEL = 'app.kubernetes.io/instance'
 /** One release of a chart may have several products. */
 const PRODUCT_LABELS = ['app.kubernetes.io/name', 'app.kubernetes.io/part-of']
 
@@ -28,7 +28,7 @@ export function isKin(
   return (
     owners.some((uid) => uid === madeFor || ownerReferences.some((owner) => owner.uid === uid)) ||
     Object.keys(labels).some((key) => CLUSTER_LABEL.test(key) && isSame(key)) ||
-    (isSame(RELEASE_LABEL) && PRODUCT_LABELS.some(isSame))
+    (isSame(INSTANCE_LABEL) && PRODUCT_LABELS.some(isSame))
   )
 }
 
