@@ -1,4 +1,5 @@
 import type { Pitfalls } from '../../discovery/topology/pitfalls.ts'
+import { VALKEY } from './settings.ts'
 
 export const VALKEY_PITFALLS: Pitfalls = {
   probes: {
@@ -10,4 +11,8 @@ export const VALKEY_PITFALLS: Pitfalls = {
     countsOthers: /connected_(slaves|replicas)/,
     instead: 'tcpSocket: { port: 6379 }',
   },
+  primaries: (workload) => [
+    ...workload.settings(VALKEY).matching(/^(replica|slave)of$/),
+    ...workload.variables(/^(REDIS_MASTER|VALKEY_PRIMARY)_HOST$/),
+  ],
 }

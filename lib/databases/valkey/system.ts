@@ -87,6 +87,7 @@ export const valkeySystem: System = {
   rules: [WAIT_IS_NO_GUARANTEE, ...SENTINEL_RULES],
   witnessImage: /^(redis|valkey)-sentinel$/,
   isWitness,
+  clusterLabels: ['redisfailovers.databases.spotahome.com/name'],
   variantOf: ({ title }, config) =>
     clusterModeIn(config) ? `${title.toLowerCase()}-cluster` : undefined,
   stockImage: {

@@ -6,6 +6,8 @@ import {
   type Workload,
   workload,
 } from '../survey/testing/objects.ts'
+import { discover } from './discover.ts'
+import { viewOfObjects } from './view-of-objects.ts'
 
 /** A StatefulSet that an operator has made for the object with this uid. */
 function madeFor(uid: string, ...set: Parameters<typeof workload>): TestObject[] {
@@ -98,7 +100,7 @@ test.for<[string, string, Workload, Workload]>([
 
 test.for<[string, string, Workload, Workload]>([
   ['one release', 'no-risk-found', { labels: release('a') }, { labels: release('a') }],
-  ['a mention', 'no-risk-found', {}, { env: { SEED: 'orders-0.orders' } }],
+  ['a mention', 'cant-tell', {}, { env: { SEED: 'orders-0.orders' } }],
   ['only their names', 'cant-tell', {}, {}],
   ['their names across releases', 'cant-tell', { labels: release('a') }, { labels: release('b') }],
   ['their names, with one release', 'cant-tell', { labels: release('a') }, {}],
@@ -190,4 +192,85 @@ test('a member without a vote confirms no write for a majority', () => {
     part('nv', 'c2'),
   )
   expect(found?.risks.map(({ id }) => id)).toContain('commits-need-zone')
+})
+
+const redis = (name: string, on: string, args: string, options: Workload = {}) =>
+  workload(name, 'redis', on, { container: { args: args.split(' ') }, ...options })
+const isInDoubt = (...objects: TestObject[][]) =>
+  discover(
+    viewOfObjects([nodes(), ...objects].flat().map((object) => ({ object, origin: 'db.yaml:1' })))
+      .view,
+  ).map(({ isUnsure }) => isUnsure)
+
+test.for<[string, boolean, string, Workload?]>([
+  ['follows a pod of the other', false, '--replicaof cache-master-0.cache-master 6379'],
+  ['follows its Service', false, '--slaveof cache-master.shop.svc 6379'],
+  ['follows a variable', false, '--replicaof $(HOST) 6379', { env: { HOST: 'cache-master' } }],
+  ['follows a pod by its full name', false, '--replicaof cache-master-0.cache-master.shop 6379'],
+  ['follows a namesake elsewhere', true, '--replicaof cache-master.prod.svc 6379'],
+  ['only mentions the other', true, '--port 6379', { env: { SOURCE: 'cache-master-0' } }],
+])('a hand-written replica that %s is in doubt: %s', ([, isUnsure, args, options]) => {
+  expect(
+    isInDoubt(
+      redis('cache-master', 'a1', '--port 6379'),
+      redis('cache-replica', 'b1 c1', args, options),
+    ),
+  ).toEqual([isUnsure])
+})
+
+test('nodes that find each other through their seeds are one database', () => {
+  const env = { 'discovery.seed_hosts': 'logs-master' }
+  expect(
+    isInDoubt(
+      workload('logs-master', 'elasticsearch', 'a1 b1 c1', { env }),
+      workload('logs-data', 'elasticsearch', 'a2 b2 c2', { env }),
+    ),
+  ).toEqual([false])
+})
+
+const failover = { 'redisfailovers.databases.spotahome.com/name': 'cache' }
+
+test.for<[string, string, boolean, Workload, Workload]>([
+  ['cache-sentinel', 'nothing', true, {}, {}],
+  ['watch-sentinel', 'nothing', true, {}, {}],
+  ['cache-sentinel', 'another release', true, { labels: release('a') }, { labels: release('b') }],
+  ['cache-sentinel', 'their release', false, { labels: release('a') }, { labels: release('a') }],
+  ['watch-sentinel', 'their release', false, { labels: release('a') }, { labels: release('a') }],
+  ['cache-sentinel', 'their host', false, {}, { env: { PRIMARY: 'cache-0.cache' } }],
+  ['cache-sentinel', 'a host elsewhere', true, {}, { env: { PRIMARY: 'cache-0.cache.prod.svc' } }],
+  ['watch-sentinel', 'their host', false, {}, { env: { PRIMARY: 'cache-0.cache' } }],
+  ['watch-sentinel', 'a host that they ask', false, { env: { ASK: 'watch-sentinel' } }, {}],
+  [
+    'rfs-cache',
+    "their operator's label",
+    false,
+    { labels: failover },
+    { labels: failover, kind: 'Deployment' },
+  ],
+])('the witness %s with %s joins its servers in doubt: %s', ([name, , isUnsure, own, options]) => {
+  const container = { command: ['redis-sentinel'] }
+  expect(
+    isInDoubt(
+      workload('cache', 'redis', 'a1 b1 c1', own),
+      workload(name, 'redis', 'a2 b2 c2', { container, ...options }),
+    ),
+  ).toEqual([isUnsure])
+})
+
+test('an arbiter that a script adds to a replica set is not in doubt', () => {
+  const script = `mongosh --eval 'rs.initiate(); rs.add("orders-1.orders"); rs.addArb("orders-arbiter-0")'`
+  const setup: Workload = { kind: 'Job', disk: false, container: { command: ['sh', '-c', script] } }
+  const set = [mongo('orders', 'a1 b1', 'rs0'), mongo('orders-arbiter', 'c1', 'rs0')]
+  expect(isInDoubt(...set)).toEqual([true])
+  expect(isInDoubt(...set, workload('setup', 'mongo', 'a1', setup))).toEqual([false])
+})
+
+test("an arbiter that lists its servers by their Service's bare name is not in doubt", () => {
+  const env = { MARIADB_GALERA_CLUSTER_ADDRESS: 'gcomm://orders' }
+  expect(
+    isInDoubt(
+      workload('orders', 'mariadb-galera', 'a1 b1', { env }),
+      workload('orders-garbd', 'mariadb-galera', 'c1', { env, container: { command: ['garbd'] } }),
+    ),
+  ).toEqual([false])
 })

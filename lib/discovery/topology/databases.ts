@@ -2,7 +2,7 @@ import { derived, type Fact, guessed, isCertain, parsed } from '../../base/model
 import { Configuration } from '../server-config/configuration.ts'
 import { identify, systemOfImage } from './catalog.ts'
 import { type Group, INSTANCE_LABEL, merge } from './group.ts'
-import { clusterLabelOf, joinRoles } from './join-roles.ts'
+import { addWitnesses, clusterLabelOf, joinRoles } from './join-roles.ts'
 import type { Layout } from './layout.ts'
 import { outlineMode } from './outline-mode.ts'
 import type { Member, Part } from './parts.ts'
@@ -233,7 +233,11 @@ function withWitnesses(groups: readonly Group[], around: Surroundings): Group[] 
       return only && others.length === 0 ? only : group
     }
     return [...Map.groupBy(release, homeOf)].map(([home, all]) =>
-      all.filter((one) => one !== home).reduce(merge, home),
+      addWitnesses(
+        home,
+        all.filter((one) => one !== home),
+        around,
+      ),
     )
   })
 }

@@ -2,10 +2,9 @@
  * Joins workloads such as `db-primary` and `db-replica`. Their names only propose that. A join
  * without evidence clears nothing, because the pods of another database could hide a risk.
  */
-import { isCertain } from '../../base/model/fact.ts'
 import { isDatabaseKind } from './catalog.ts'
 import { type Group, INSTANCE_LABEL, merge } from './group.ts'
-import { listedMembers } from './listed-members.ts'
+import { listedNames } from './listed-members.ts'
 import type { Part } from './parts.ts'
 import { labelsOf } from './settings.ts'
 import type { Surroundings } from './surroundings.ts'
@@ -29,11 +28,28 @@ export function joinRoles(groups: readonly Group[], around: Surroundings): Group
       (witness) => homeOf(witness, databases, around),
     )
     const joined = [
-      ...databases.map((one) => (witnesses.get(one) ?? []).reduce(merge, one)),
+      ...databases.map((one) => addWitnesses(one, witnesses.get(one) ?? [], around)),
       ...joinServers(witnesses.get(undefined) ?? [], around),
     ]
     return joined.length === 1 ? joined.map((one) => ({ ...one, name: stem })) : joined
   })
+}
+
+/** A witness has no data to fetch from another database, so a mention is evidence enough. */
+export function addWitnesses(
+  database: Group,
+  witnesses: readonly Group[],
+  around: Surroundings,
+): Group {
+  const isLinked = (witness: Group): boolean =>
+    haveSameOrigin(database, witness) ||
+    [lists, mentions].some(
+      (names) => names(witness, database, around) || names(database, witness, around),
+    ) ||
+    areInOneScript(database, witness, around)
+  return witnesses
+    .map((one) => (isLinked(one) ? one : { ...one, isUnsure: true }))
+    .reduce(merge, database)
 }
 
 export function clusterLabelOf(system: System | undefined, part: Part): string | undefined {
@@ -58,12 +74,7 @@ function joinServers(groups: readonly Group[], around: Surroundings): Group[] {
       )
       return [...found.filter(({ parts }) => !joined.parts.includes(parts[0])), joined]
     }, [])
-  const sure = joinIf(
-    groups,
-    (a, b) =>
-      lists(a, b, around) ||
-      (hasOrigin(a) ? haveSameOrigin(a, b) : !hasOrigin(b) && mentions(a, b, around)),
-  )
+  const sure = joinIf(groups, (a, b) => haveSameOrigin(a, b) || lists(a, b, around))
   return joinIf(sure, (a, b) => !(hasOperator(a) || hasOperator(b)) || mentions(a, b, around)).map(
     (one) => (sure.includes(one) ? one : { ...one, isUnsure: true }),
   )
@@ -95,50 +106,69 @@ function hasOperator({ system, parts }: Group): boolean {
   )
 }
 
-function hasOrigin({ system, parts }: Group): boolean {
-  return parts.some((part) => clusterLabelOf(system, part) ?? releaseOf(part) ?? part.madeFor)
-}
-
 function haveSameOrigin({ system, parts: some }: Group, { parts: others }: Group): boolean {
   return some.some((a) =>
     others.some(
       (b) =>
         clusterLabelOf(system, a) === clusterLabelOf(system, b) &&
         releaseOf(a) === releaseOf(b) &&
-        // Only a StatefulSet shows its owner.
-        (a.madeFor === b.madeFor || (a.kind !== b.kind && releaseOf(a) !== undefined)),
+        ((clusterLabelOf(system, a) ?? releaseOf(a)) === undefined
+          ? a.madeFor !== undefined && a.madeFor === b.madeFor
+          : // Only a StatefulSet shows its owner.
+            a.madeFor === b.madeFor || a.kind !== b.kind),
     ),
   )
 }
 
-/** The names of its pods, and of the Services that lead to them. */
-function hostsOf({ parts }: Group, around: Surroundings): string[] {
+/**
+ * Matches the names of its pods and of their Services, unless the name of another namespace follows.
+ *
+ * @param after gives the pattern that must follow the name of a Service
+ */
+function hostsOf({ parts }: Group, around: Surroundings, after?: (host: string) => string): RegExp {
+  const { namespace } = parts[0].shared
   const pods = parts.flatMap(({ members }) => members)
-  const services = pods.flatMap(({ pod }) => (pod ? around.servicesOf(pod) : []))
-  return [
-    ...pods.map(({ name }) => name),
+  const services = new Set([
     ...parts.flatMap(({ shared }) => shared.serviceName || []),
-    ...new Set(services.flatMap(({ metadata }) => metadata?.name ?? [])),
+    ...pods
+      .flatMap(({ pod }) => (pod ? around.servicesOf(pod) : []))
+      .flatMap(({ metadata }) => metadata?.name ?? []),
+  ])
+  // Objects without a namespace count as those of `default`, but may be deployed anywhere.
+  const elsewhere =
+    namespace === 'default' ? '(?!)' : `\\.(?!${RegExp.escape(namespace)}(?![\\w-]))[a-z\\d]`
+  const hosts = [
+    ...pods.map(({ name }) => `${RegExp.escape(name)}(?!\\.[\\w-]+${elsewhere})`),
+    ...[...services].map((name) => `${RegExp.escape(name)}(?!${elsewhere})${after?.(name) ?? ''}`),
   ]
+  return new RegExp(`(?<![\\w-])(${hosts.join('|') || '(?!)'})(?![\\w-])`)
 }
 
-/** Whether a setting has the other among the members of its cluster. */
+/** Whether a setting has the other as a member of its cluster, as a seed or as its primary. */
 function lists({ system, parts }: Group, other: Group, around: Surroundings): boolean {
+  const { memberLists, seedLists, primaries } = system?.pitfalls ?? {}
   const hosts = hostsOf(other, around)
-  return parts
-    .flatMap((part) => listedMembers(system?.pitfalls, around.configOf(part)))
-    .some((host) => isCertain(host) && hosts.includes(host.value))
+  return parts.some((part) => {
+    const config = around.configOf(part)
+    const settings = [memberLists, seedLists, primaries].flatMap((read) => read?.(config) ?? [])
+    return listedNames(settings, config).some((labels) => labels.join('.').search(hosts) === 0)
+  })
+}
+
+/** Whether a script of the namespace makes a cluster that has members of both. */
+function areInOneScript(a: Group, b: Group, around: Surroundings): boolean {
+  const read = a.system?.pitfalls?.listsInScripts
+  return (read ? around.fromScripts(a.parts[0].shared.namespace, read) : []).some((list) =>
+    [a, b].every((one) => hostsOf(one, around).test(list)),
+  )
 }
 
 /** Whether its scripts, files or variables have a host of the other. */
 function mentions({ parts }: Group, other: Group, around: Surroundings): boolean {
-  // Without its domain or a port, `orders` may also be the name of a schema or a user.
-  const asHost = `(\\.${RegExp.escape(parts[0].shared.namespace)}|[: ]\\d+)`
-  const hosts = hostsOf(other, around).map(
-    (host) => RegExp.escape(host) + (host === stemOf(other) ? asHost : ''),
-  )
-  const mention = new RegExp(`(?<![\\w-])(${hosts.join('|')})(?![\\w-])`)
-  return hosts.length > 0 && parts.some((part) => around.configOf(part).mentions(mention))
+  // Without a scheme, its domain or a port, `orders` may also be the name of a schema or a user.
+  const asHost = `(\\.${RegExp.escape(parts[0].shared.namespace)}|[: ]\\d+|(?<=://[\\w-]+))`
+  const hosts = hostsOf(other, around, (name) => (name === stemOf(other) ? asHost : ''))
+  return parts.some((part) => around.configOf(part).mentions(hosts))
 }
 
 /** The database that a witness mentions, or else the one with most of its labels, or else its namesake. */
