@@ -2,7 +2,7 @@ import { symlinkSync } from 'node:fs'
 import { join } from 'node:path'
 import { XMLParser } from 'fast-xml-parser'
 import { expect, test } from 'vitest'
-import { nodes, workload } from '../../discovery/survey/testing/objects.ts'
+import { nodes, type TestObject, workload } from '../../discovery/survey/testing/objects.ts'
 import { checkGate } from './gate.ts'
 import { surveyJunit } from './reports.ts'
 import { surveySarif } from './sarif.ts'
@@ -160,6 +160,38 @@ test('a database sees the class in a shared folder, but not that of an alternati
     'default/orders at-risk a',
     'default/orders no-risk-found b',
   ])
+})
+
+const votes = (on: string, name = 'votes') => workload(name, 'etcd', on)
+const exported = (objects: TestObject[]) =>
+  objects.map((one, uid) => ({ ...one, metadata: { ...one.metadata, uid: `${uid}` } }))
+const SOUND = [...nodes(), ...votes('a1 b1 c1')]
+
+test.for<[string, Record<string, unknown>, string]>([
+  ['its manifest', { 'a.yaml': exported(SOUND), 'b.yaml': votes('a1')[0] }, 'votes'],
+  ['another manifest', { 'a.yaml': exported(SOUND), 'b.yaml': votes('a1', 'x')[0] }, 'x'],
+  ['its manifest, without uids', { 'a.yaml': SOUND, 'b.yaml': votes('a1')[0] }, 'votes'],
+  [
+    'its manifest, in several files',
+    {
+      'a.yaml': exported(votes('a1 b1 c1')),
+      'b.yaml': votes('a1')[0],
+      'nodes.yaml': exported(nodes()),
+    },
+    'votes',
+  ],
+  [
+    'that of another cluster',
+    { 'a.yaml': exported(SOUND), 'b.yaml': exported([...nodes(), ...votes('a1')]) },
+    'votes',
+  ],
+])('an export beside %s is judged apart', async ([, files, name]) => {
+  const { databases } = await makeSurvey({ file: [repositoryOf(files)] })
+  expect(
+    databases
+      .map((one) => `${one.name} ${one.result === 'at-risk' ? one.risks[0]?.id : one.result}`)
+      .toSorted(),
+  ).toEqual(['votes no-risk-found', `${name} single-pod`])
 })
 
 test('the snapshot of a cluster in a subfolder hides no manifests', async () => {

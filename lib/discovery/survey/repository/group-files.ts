@@ -67,6 +67,21 @@ export function groupFiles<T extends Piece>(pieces: readonly T[]): Group<T>[] {
   return pieces.length === 0 ? [] : split(sep, pieces, [])
 }
 
+/**
+ * Nodes turn the files beside them into the snapshot of a cluster. An API server gives each object
+ * a uid, so where the Nodes have one, a file without any is a manifest.
+ */
+export function snapshotsAmong<T extends Piece>(pieces: readonly T[]): Group<T>[] {
+  const hasNodes = ({ objects }: T): boolean =>
+    objects.some(({ object }) => object.kind === 'Node' && object.apiVersion === 'v1')
+  const hasUid = ({ objects }: T): boolean => objects.some(({ object }) => object.metadata.uid)
+  const ofNodes = pieces.filter(hasNodes)
+  if (ofNodes.length === 0) return []
+  return groupFiles(ofNodes.every(hasUid) ? pieces.filter(hasUid) : pieces).filter((group) =>
+    group.pieces.some(hasNodes),
+  )
+}
+
 type Shared = ReadonlyMap<string, readonly ManifestObject[]>
 
 function split<T extends Piece>(

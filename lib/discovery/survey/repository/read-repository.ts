@@ -8,7 +8,7 @@ import { isChart } from '../../../cluster/manifests/read/helm.ts'
 import { KUSTOMIZATION_FILES } from '../../../cluster/manifests/read/kustomize.ts'
 import { type ChartOptions, Follower, installsItself, type Interests } from './follow.ts'
 import { installsOf } from './gitops.ts'
-import { distinct, groupFiles, type Piece, withNamespaces } from './group-files.ts'
+import { distinct, groupFiles, snapshotsAmong, withNamespaces } from './group-files.ts'
 import {
   isComponent,
   isPatch,
@@ -296,20 +296,15 @@ class Reader {
 
   async #addPlain(all: readonly NamedPiece[]): Promise<void> {
     const valid = all.filter((piece) => piece.objects.length > 0 && this.#hasNoRepeats(piece))
-    // Nodes turn the files beside them into the snapshot of a cluster.
-    const places = [
-      ...Map.groupBy(valid, ({ path, isNamed }) => (isNamed ? '' : dirname(path))).values(),
-    ]
-    const isSnapshot = (some: readonly Piece[]): boolean =>
-      some.some(({ objects }) =>
-        objects.some(({ object }) => object.kind === 'Node' && object.apiVersion === 'v1'),
-      )
-    for (const some of places.filter(isSnapshot)) {
-      const name = this.#repository.nameOf(dirname(some[0]?.path ?? ''))
-      await this.#follower.add({ name, objects: distinct(some.flatMap(({ objects }) => objects)) })
+    const places = Map.groupBy(valid, ({ path, isNamed }) => (isNamed ? '' : dirname(path)))
+    const snapshots = [...places.values()].flatMap(snapshotsAmong)
+    for (const { path, pieces: some } of snapshots) {
+      const objects = distinct(some.flatMap((piece) => piece.objects))
+      await this.#follower.add({ name: this.#repository.nameOf(path), objects })
     }
+    const taken = new Set(snapshots.flatMap((one) => one.pieces))
     const pieces = withNamespaces(
-      places.filter((some) => !isSnapshot(some)).flat(),
+      valid.filter((piece) => !taken.has(piece)),
       this.#options.namespace,
     )
     const byFolder = Map.groupBy(pieces, ({ path }) => dirname(path))
