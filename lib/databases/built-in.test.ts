@@ -207,7 +207,7 @@ test.for<Case>([
     'three masters, by a file',
     [
       elastic('db-master', 3, 'node.roles:\n  - master'),
-      elastic('db-data', 3, 'node.master: false'),
+      elastic('db-data', 3, 'node.master: false\ndiscovery.seed_hosts: db-master'),
     ],
     CLEAR,
   ],

@@ -259,3 +259,14 @@ test('an annotation accepts what was not applied', async () => {
     await answerOf({ 'db.yaml': { ...postgres('', '${SIZE:=3}'), metadata }, '.env': 'SIZE=5' }),
   ).toBe(CLEAR)
 })
+
+test.for([
+  ['off', AT_RISK],
+  ['on', CLEAR],
+])('a Cluster of CloudNativePG with fsync %s gives %s', async ([fsync, answer]) => {
+  const cluster = JSON.stringify(postgres('orders')).replace(
+    '"parameters":{',
+    `$&"fsync":"${fsync}",`,
+  )
+  expect(await answerOf({ 'db.yaml': JSON.parse(cluster) })).toBe(answer)
+})

@@ -164,7 +164,7 @@ test('a database sees the class in a shared folder, but not that of an alternati
 
 const votes = (on: string, name = 'votes') => workload(name, 'etcd', on)
 const exported = (objects: TestObject[]) =>
-  objects.map((one, uid) => ({ ...one, metadata: { ...one.metadata, uid: `${uid}` } }))
+  objects.map((one, uid) => ({ ...one, metadata: Object.assign({ uid: `${uid}` }, one.metadata) }))
 const SOUND = [...nodes(), ...votes('a1 b1 c1')]
 
 test.for<[string, Record<string, unknown>, string]>([
@@ -194,6 +194,22 @@ test.for<[string, Record<string, unknown>, string]>([
   ).toEqual(['votes no-risk-found', `${name} single-pod`])
 })
 
+test("the volumes of an export don't limit a manifest", async () => {
+  const claim = { name: 'data', persistentVolumeClaim: { claimName: 'votes-0' } }
+  const [manifest] = workload('votes', 'etcd', 'a1', { spec: { volumes: [claim] } })
+  const root = repositoryOf({ 'a.yaml': exported(SOUND), 'b.yaml': manifest })
+  expect(JSON.stringify(await makeSurvey({ file: [root] }))).not.toContain('limits the zones')
+})
+
+test('--fail-on-unread fails for an export without Nodes', async () => {
+  const running = exported(votes('a1 b1 c1')).map((one) => ({
+    ...one,
+    status: { phase: 'Running' },
+  }))
+  const survey = await makeSurvey({ file: [repositoryOf({ 'a.yaml': running })] })
+  expect(exitCodeOf(survey, { failOnUnread: true })).toBe(3)
+})
+
 test('the snapshot of a cluster in a subfolder hides no manifests', async () => {
   const root = repositoryOf({
     'dump/all.yaml': [...nodes(), ...workload('votes', 'etcd', 'a1 b1 c1')],
@@ -201,7 +217,7 @@ test('the snapshot of a cluster in a subfolder hides no manifests', async () => 
   })
   expect(rowsOf(await makeSurvey({ file: [root] }), root)).toEqual([
     'default/orders at-risk apps',
-    'shop/votes no-risk-found dump',
+    'shop/votes no-risk-found dump/all.yaml',
   ])
 })
 

@@ -18,6 +18,7 @@ import { cleanLine } from '../../base/std/text.ts'
 import { discover } from '../../discovery/topology/discover.ts'
 import { listOf } from '../../base/std/list-of.ts'
 import { type Assessment, assessSubjects } from '../../discovery/survey/assess.ts'
+import { aboutExport } from '../../discovery/survey/doubts.ts'
 import type { ClusterView } from '../../discovery/topology/read-cluster.ts'
 import { viewOfObjects } from '../../discovery/topology/view-of-objects.ts'
 import { surveyCommandWith } from '../chart-advice.ts'
@@ -91,7 +92,13 @@ export function surveyContents(
     strays,
     pools,
     files,
-    volumes: objects.filter(limitsVolumes),
+    // The volumes in the snapshot of a cluster are in use, so no manifest gets them.
+    volumes: found.flatMap(({ source, view }) =>
+      source.objects.filter(
+        (one) =>
+          limitsVolumes(one) && (view.isPlanned === true || one.object.kind !== 'PersistentVolume'),
+      ),
+    ),
     definers: [
       ...objects.filter(mayLimitNodes).map(({ origin }) => origin),
       ...files.definersOfNodes(),
@@ -187,6 +194,7 @@ function surveySource(
       const ofManifests = (): Unapplied[] => [
         ...files.about(one, source, objects),
         ...unseenObjects(source, one),
+        ...[aboutExport(one) ?? []].flat().map((reason) => ({ reason })),
         ...unappliedNodes(one, { pools, disputed }, definers),
         ...unappliedVolumes(source, one, objects, volumes),
       ]

@@ -112,14 +112,16 @@ export function unappliedNodes(
   const chosen = templates.map((one) => poolsOf(one, pools).flat())
   const unmatched = templates.find((one, at) => selectsNodes(one) && chosen[at]?.length === 0)
   const hasZones = chosen.every((some) => some.length > 0 && some.every(zonesOfPool))
-  const doubts: [origin: string | false | undefined, text: string][] = [
+  const doubts: [origin: string | false | undefined, text: string, wasRead?: true][] = [
     [
       rival?.origin,
       `limits the zones of the pool ${rival?.name}, but the repository has another pool of that name. Name the right one and the database, each with -f`,
+      true,
     ],
     [
       narrow?.origin,
-      `defines the pool ${narrow?.name}, and the nodes that its pods may get are in fewer than three zones. It needs three zones and at least three nodes`,
+      `defines the pool ${narrow?.name}, and the nodes that its pods may get are in fewer than three zones. It needs three zones and at least three nodes. If it runs elsewhere, --exclude that file`,
+      true,
     ],
     [
       unmatched && pools[0]?.origin,
@@ -130,8 +132,10 @@ export function unappliedNodes(
       'defines nodes, and their zones were not read. Survey the cluster, or vouch for three zones in the annotation zonefall.io/accept-unread',
     ],
   ]
-  return doubts.flatMap(([origin, text]) =>
-    origin ? { path: fileOf(origin), reason: `${origin} ${text}.` } : [],
+  return doubts.flatMap(([origin, text, wasRead]) =>
+    origin
+      ? { path: fileOf(origin), reason: `${origin} ${text}.`, ...(wasRead && { wasRead }) }
+      : [],
   )
 }
 
@@ -172,6 +176,7 @@ export function unappliedVolumes(
     .map(({ object, origin }) => ({
       path: fileOf(origin),
       reason: `${origin} limits the zones of the ${object.kind} ${object.metadata.name}, which is deployed apart from the database. Name both, each with -f.`,
+      wasRead: true,
     }))
 }
 

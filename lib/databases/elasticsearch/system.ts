@@ -15,6 +15,7 @@ export const elasticsearchSystem: System = {
     { title: 'OpenSearch', image: /^opensearch$/ },
   ],
   clusterLabels: ['elasticsearch.k8s.elastic.co/cluster-name', 'opster.io/opensearch-cluster'],
+  groupOf: (workload) => workload.settings(ELASTICSEARCH).only('cluster.name')?.value,
   isWitness: (workload) => !hasRole(workload, 'data', /data/).value,
   modes: [
     {

@@ -25,7 +25,11 @@ function combined(env: Variables = {}, script?: string): TestObject[] {
 
 /** Three controllers, and two brokers in each of three racks. */
 function sixBrokers(env: Variables = {}): TestObject[] {
-  const own = { KAFKA_PROCESS_ROLES: 'broker', KAFKA_BROKER_RACK: '$(ZONE)' }
+  const own = {
+    KAFKA_PROCESS_ROLES: 'broker',
+    KAFKA_BROKER_RACK: '$(ZONE)',
+    KAFKA_CONTROLLER_QUORUM_BOOTSTRAP_SERVERS: 'db-controller:9093',
+  }
   return [
     ...manifest('db-controller', 'kafka', 3, { env: { KAFKA_PROCESS_ROLES: 'controller' } }),
     ...manifest('db-broker', 'kafka', 6, { env: { ...KAFKA_COPIES, ...own, ...env } }),

@@ -2,6 +2,7 @@ import type { Pitfalls } from '../../discovery/topology/pitfalls.ts'
 import { MYSQLD } from './settings.ts'
 import { founderOf } from './founder.ts'
 import { proxySqlRoutes } from './proxysql.ts'
+import { arbitratorPeers } from './rejoining.ts'
 
 export const MYSQL_PITFALLS: Pitfalls = {
   probes: {
@@ -23,6 +24,7 @@ export const MYSQL_PITFALLS: Pitfalls = {
       .matching(/^(wsrep\.cluster\.address|group\.replication\.group\.seeds)$/),
     ...workload.variables(/_GALERA_CLUSTER_ADDRESS$/),
   ],
+  followed: arbitratorPeers,
   founder: founderOf,
   proxyRoutes: proxySqlRoutes,
 }

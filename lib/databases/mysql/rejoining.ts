@@ -73,7 +73,7 @@ export function doubtAboutGalera(cluster: Layout, around: Surroundings): string 
     [
       ...config.settings(MYSQLD).resolved(setting),
       ...config.variables(/_GALERA_CLUSTER_ADDRESS$|^CLUSTER_JOIN$/),
-      ...arbitratorFlags(config).filter(({ value }) => value.includes('gcomm://')),
+      ...arbitratorPeers(config),
     ]
       // `founderOf` judges when the empty address is used.
       .filter(({ value }) => !/^(gcomm:\/\/)?$/.test(value))
@@ -89,6 +89,10 @@ function mayRunServer(workload: Configuration): boolean {
     workload.settings(MYSQLD).values('wsrep_cluster_address').length > 0 ||
     workload.runs(/^(mysqld|mariadbd?)$/) !== undefined
   )
+}
+
+export function arbitratorPeers(workload: Configuration): Fact<string>[] {
+  return arbitratorFlags(workload).filter(({ value }) => value.includes('gcomm://'))
 }
 
 function arbitratorFlags({ pods }: Configuration): Fact<string>[] {

@@ -1,4 +1,4 @@
-import { derived, type Fact, isCertain } from '../../base/model/fact.ts'
+import { derived, type Fact, isCertain, parsed } from '../../base/model/fact.ts'
 import { NO_CRASH_SAFETY } from '../../base/model/hazards.ts'
 import {
   byPublisher,
@@ -7,6 +7,9 @@ import {
   type Storage,
   type StoringServer,
 } from '../../discovery/topology/storage.ts'
+import type { Surroundings } from '../../discovery/topology/surroundings.ts'
+import { specOf } from './cloudnative-pg/cluster-spec.ts'
+import { CLUSTER_LABEL } from './cloudnative-pg/mode.ts'
 import { LOGICAL_SLOTS, USUAL_DIRECTORIES } from './losses.ts'
 import { PATRONI } from './patroni/mode.ts'
 import { askRewind, NO_REWIND, rewindLosses } from './patroni/rewind.ts'
@@ -20,7 +23,10 @@ export const POSTGRESQL_STORAGE: Storage = {
     { named: namedDirectory(server), ...defaultsOf(server) },
     { named: server.config.variables(/^POSTGRES(QL)?_INITDB_WAL_?DIR$/) },
   ],
-  losses: (server, database) => [...crashLosses(server), ...rewindLosses(server.config, database)],
+  losses: (server, database, around) => [
+    ...crashLosses(server, around),
+    ...rewindLosses(server.config, database),
+  ],
   ask: askRewind,
   hazards: [
     NO_REWIND,
@@ -62,9 +68,12 @@ function defaultsOf(server: StoringServer): Omit<DataDirectory, 'named'> {
   return { byDefault: `${HOME}/data`, imageVolume: `${HOME}/data` }
 }
 
-function crashLosses({ part, config }: StoringServer): ShownLoss[] {
+function crashLosses({ part, config }: StoringServer, around: Surroundings): ShownLoss[] {
+  const cluster = config.label(CLUSTER_LABEL)
+  const spec = specOf(cluster && around.object('Cluster', part.shared.namespace, cluster))
   return ['fsync', 'full_page_writes'].flatMap((name) => {
     const off = [
+      parsed(!/^(off?|f|false|no?|0)$/i.test(String(spec?.postgresql?.parameters?.[name]))),
       ...config.settings(POSTGRES).booleans(name),
       ...['bootstrap.dcs.', ''].flatMap((path) =>
         config.settings(PATRONI).booleans(`${path}postgresql.parameters.${name}`),

@@ -1,4 +1,6 @@
+import { derived } from '../../base/model/fact.ts'
 import type { Pitfalls } from '../../discovery/topology/pitfalls.ts'
+import { sentinelDirectives } from './in-scripts.ts'
 import { VALKEY } from './settings.ts'
 
 export const VALKEY_PITFALLS: Pitfalls = {
@@ -11,8 +13,11 @@ export const VALKEY_PITFALLS: Pitfalls = {
     countsOthers: /connected_(slaves|replicas)/,
     instead: 'tcpSocket: { port: 6379 }',
   },
-  primaries: (workload) => [
+  followed: (workload) => [
     ...workload.settings(VALKEY).matching(/^(replica|slave)of$/),
-    ...workload.variables(/^(REDIS_MASTER|VALKEY_PRIMARY)_HOST$/),
+    // The first word is the name under which Sentinel knows the servers.
+    ...sentinelDirectives(workload, 'monitor').map((one) =>
+      derived(one.value.replace(/^\S+/, ''), one),
+    ),
   ],
 }

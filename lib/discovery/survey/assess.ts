@@ -93,7 +93,9 @@ export function assessSubjects(
         severity === 'low' && rules.some((rule) => rule.id === id && rule.isDoubt),
     )
     const open = unsure.find((risk) => risk.accepted === undefined)
-    const unapplied = accepted.has(UNREAD) ? [] : (unappliedOf?.(subject) ?? [])
+    const unapplied = (unappliedOf?.(subject) ?? []).filter(
+      ({ wasRead }) => wasRead ?? !accepted.has(UNREAD),
+    )
     const [first] = unapplied
     // An evident risk answers the doubt of the objects, so only what was not applied is still open.
     const doubt =

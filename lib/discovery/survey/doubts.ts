@@ -4,6 +4,7 @@ import { isReady } from '../topology/quorum.ts'
 import type { DiscoveredDatabase } from '../topology/discover.ts'
 import { INSTANCE_LABEL } from '../topology/group.ts'
 import { objectOf, sharedClaims } from '../topology/parts.ts'
+import { labelsOf } from '../topology/settings.ts'
 import { isOnePerZone } from '../topology/spread.ts'
 import { aboutScripts } from './unread-scripts.ts'
 import { shownSystem } from '../topology/which-system.ts'
@@ -25,7 +26,12 @@ export function doubtOf(subject: DiscoveredDatabase): string | undefined {
 /** The pods of another database, such as a standby cluster, could hide a risk. */
 function aboutWorkloads({ isUnsure, parts }: DiscoveredDatabase): string | undefined {
   if (!isUnsure) return undefined
-  return `Its workloads (${parts.map(({ name }) => name).join(', ')}) may be separate databases. If they are one, give their pods the same label ${INSTANCE_LABEL}, or let a run tell.`
+  const [first, ...others] = parts.map((part) => labelsOf(part)[INSTANCE_LABEL])
+  const advice =
+    first !== undefined && others.every((one) => one === first)
+      ? 'A run can tell.'
+      : `If they are one, give their pods the same label ${INSTANCE_LABEL}, or let a run tell.`
+  return `Its workloads (${parts.map(({ name }) => name).join(', ')}) may be separate databases. ${advice}`
 }
 
 /** A system that is only guessed may raise risks, but clears none. */
@@ -56,7 +62,7 @@ function aboutPods({ parts, members, outlook, topology }: DiscoveredDatabase): s
   return unplaced === undefined ? undefined : `The zone of ${unplaced} is unknown.`
 }
 
-function aboutExport({ parts, around }: DiscoveredDatabase): string | undefined {
+export function aboutExport({ parts, around }: DiscoveredDatabase): string | undefined {
   if (!parts.some((part) => around.view.running?.has(objectOf(part)))) return undefined
   return 'The files have its running pods, but no Nodes, so their zones are unknown. Export the Nodes and the PersistentVolumes too.'
 }

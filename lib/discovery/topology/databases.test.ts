@@ -77,6 +77,13 @@ const ofChart = (instance: string, name: string) => ({
   labels: release(instance),
   env: { MONGODB_INITIAL_PRIMARY_HOST: `${name}-0.${name}` },
 })
+const withScript = (name: string) => ({
+  ...ofChart('a', name),
+  container: {
+    command: ['bash', '-c'],
+    args: ['if a; then export MONGODB_INITIAL_PRIMARY_HOST="$b"; fi; mongod --replSet orders'],
+  },
+})
 const resultsOf = (...objects: TestObject[][]) =>
   assess(nodes(), ...objects).map(({ parts, result }) => [parts.join(' '), result])
 
@@ -85,6 +92,12 @@ test.for<[string, string, Workload, Workload]>([
   ['replica sets of another controller', 'standby', { kind: 'PetSet' }, { kind: 'PetSet' }],
   ['replica sets in one release', 'standby', { labels: release('a') }, { labels: release('a') }],
   ['releases', 'orders', ofChart('a', 'orders'), ofChart('b', 'orders-standby')],
+  [
+    'aliases whose scripts may change the primary',
+    'orders',
+    withScript('orders'),
+    withScript('orders-standby'),
+  ],
   ['aliases of a chart', 'orders', ofChart('a', 'orders'), ofChart('a', 'orders-standby')],
 ])('two %s are judged apart', ([, set, first, second]) => {
   expect(
@@ -109,6 +122,12 @@ test.for<[string, string, Workload, Workload]>([
     'no-risk-found',
     { labels: { release: 'a' } },
     { labels: { release: 'a' } },
+  ],
+  [
+    'one release of two charts',
+    'cant-tell',
+    { labels: { ...release('a'), 'helm.sh/chart': 'orders-1.0' } },
+    { labels: { ...release('a'), 'helm.sh/chart': 'orders-secondary-1.0' } },
   ],
   ["a schema's name", 'cant-tell', {}, { env: { SCHEMA: 'orders' } }],
   [
@@ -273,4 +292,67 @@ test("an arbiter that lists its servers by their Service's bare name is not in d
       workload('orders-garbd', 'mariadb-galera', 'c1', { env, container: { command: ['garbd'] } }),
     ),
   ).toEqual([false])
+})
+
+test("a seed doesn't join clusters of different names", () => {
+  const search = (name: string, on: string) =>
+    workload(name, 'elasticsearch', on, {
+      env: { 'cluster.name': name, 'discovery.seed_hosts': 'logs' },
+    })
+  expect(partsOf(search('logs', 'a1 b1'), search('logs-follower', 'a2 b2 c2'))).toEqual([
+    ['logs'],
+    ['logs-follower'],
+  ])
+})
+
+test('a witness that names only another witness is not in doubt', () => {
+  const group = (role: string) =>
+    workload(`logs-${role}`, 'elasticsearch', 'a1 b1 c1', {
+      labels: release(role),
+      env: { 'node.roles': role, 'discovery.seed_hosts': 'logs-master' },
+    })
+  expect(isInDoubt(group('data'), group('ingest'), group('master'))).toEqual([false])
+})
+
+test.for<[string, string, string, boolean]>([
+  ['shop', 'db', 'db', false],
+  ['shop', 'db', 'db.shop.svc.cluster.local', false],
+  ['shop', 'db', 'db.staging.svc', true],
+  ['shop', 'db', 'db.shop.example.com', true],
+  ['shop', 'db', 'other', true],
+  ['default', 'db', 'db.staging.svc', true],
+  ['default', 'db.staging', 'db.staging.svc', false],
+])(
+  'in %s, servers at %s and an arbiter of their release for %s are in doubt: %s',
+  ([namespace, own, peer, isUnsure]) => {
+    const options = { namespace, labels: release('a') }
+    const manifests = [
+      workload('db', 'mariadb-galera', 'a1 b1', {
+        ...options,
+        env: { MARIADB_GALERA_CLUSTER_ADDRESS: `gcomm://${own}` },
+      }),
+      workload('db-garbd', 'galera', 'c1', {
+        ...options,
+        container: { image: 'garbd', command: ['garbd', '--address', `gcomm://${peer}`] },
+      }),
+    ].map(([object]) => ({ object: object!, origin: 'db.yaml:1' }))
+    expect(discover(viewOfObjects(manifests).view).map((one) => one.isUnsure)).toEqual([isUnsure])
+  },
+)
+
+test.for([
+  ['cache-0.cache', false],
+  ['sessions', true],
+] as const)('a Sentinel of their release that monitors %s is in doubt: %s', ([host, isUnsure]) => {
+  const script = `echo "sentinel monitor main ${host} 6379 2" > /s.conf; redis-sentinel /s.conf`
+  const labels = release('a')
+  expect(
+    isInDoubt(
+      madeFor('one', 'cache', 'redis', 'a1 b1 c1', { labels }),
+      madeFor('two', 'cache-sentinel', 'redis', 'a2 b2 c2', {
+        labels,
+        container: { command: ['sh', '-c', script] },
+      }),
+    ),
+  ).toEqual([isUnsure])
 })

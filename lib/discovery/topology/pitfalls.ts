@@ -12,8 +12,8 @@ export interface Pitfalls {
   readonly listsAllVoters?: (config: Configuration) => boolean
   /** The settings by which a server finds the others, if they don't show who the members are. */
   readonly seedLists?: (workload: Configuration) => Fact<string>[]
-  /** The settings by which a replica names its primary, if the replica may later take over. */
-  readonly primaries?: (workload: Configuration) => Fact<string>[]
+  /** The settings by which a replica or a witness names the servers that it follows. */
+  readonly followed?: (workload: Configuration) => Fact<string>[]
   /** Reads lists of members from the scripts of a namespace, if no setting has it. */
   readonly listsInScripts?: (scripts: string) => readonly string[]
   readonly zoneName?: ZoneName

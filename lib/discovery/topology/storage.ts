@@ -7,6 +7,7 @@ import type { Severity } from '../../base/model/risk.ts'
 import type { Configuration } from '../server-config/configuration.ts'
 import type { Layout } from './layout.ts'
 import type { Part } from './parts.ts'
+import type { Surroundings } from './surroundings.ts'
 
 /** How the objects of one system show where and how it keeps its data. */
 export interface Storage {
@@ -17,7 +18,11 @@ export interface Storage {
   /** The hazards that no other system has. */
   readonly hazards?: readonly Hazard[]
   /** The losses that the settings of a workload show, apart from those of its volumes. */
-  readonly losses?: (server: StoringServer, database: Layout) => readonly ShownLoss[]
+  readonly losses?: (
+    server: StoringServer,
+    database: Layout,
+    around: Surroundings,
+  ) => readonly ShownLoss[]
   /** Asks a running pod for the losses that the driver's connection doesn't show. */
   readonly ask?: (cluster: Cluster, pod: V1Pod, database: Layout) => Promise<readonly Loss[]>
 }

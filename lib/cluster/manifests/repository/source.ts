@@ -32,6 +32,8 @@ export interface Unapplied {
   readonly path?: string | undefined
   /** The shell command that gives the answer with it. */
   readonly command?: string | undefined
+  /** Set if it was read, so that `accept-unread` doesn't cover it. */
+  readonly wasRead?: true
 }
 
 /** What one `--manifests` reads. */

@@ -103,6 +103,8 @@ test.for<[string, Server, string]>([
   [ETCD, { ...ON_CLAIM, script: 'unset ETCD_DATA_DIR; exec etcd' }, 'unknown-directory'],
   [ETCD, { ...ON_CLAIM, script: 'ETCD_DATA_DIR=${ETCD_DATA_DIR:-/e}; exec etcd' }, ''],
   [ETCD, { ...ON_CLAIM, emptyDir: '/d/etcd/member' }, 'unknown-directory'],
+  [ETCD, { ...ON_CLAIM, args: ['--unsafe-no-fsync'] }, 'no-crash-safety'],
+  [ETCD, { ...ON_CLAIM, args: ['--unsafe-no-fsync=false'] }, ''],
   ['mariadb', { claim: '/var/lib/mysql', args: ['-h', '/tmp/d'] }, 'no-volume'],
   ['postgres:17', { claim: PG }, 'no-volume'],
   ['postgres:17', { claim: PG, env: { PGDATA: `${PG}/17` } }, ''],

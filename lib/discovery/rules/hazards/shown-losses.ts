@@ -8,7 +8,7 @@ import { requestsOf } from '../../server-config/requests.ts'
 import { allSystems } from '../../topology/catalog.ts'
 import type { DiscoveredDatabase } from '../../topology/discover.ts'
 import type { Outline } from '../../topology/outline.ts'
-import { objectOf } from '../../topology/parts.ts'
+import { objectOf, type Part } from '../../topology/parts.ts'
 import type { ShownLoss } from '../../topology/storage.ts'
 import { storingServers, volumesOf } from './storing-servers.ts'
 import { volumeLoss } from './volume-losses.ts'
@@ -31,16 +31,17 @@ export function allHazards(): Hazard[] {
 export function shownLosses(database: DiscoveredDatabase): (ShownLoss & { object: string })[] {
   const { system, around, topology } = database
   if (around.view.database) return ofOutline(around.view.database.outline, database)
-  const ofServers = storingServers(database)
-    .filter(({ part }) => !topology.isPlanned || WRITTEN_KINDS.has(part.kind))
-    .flatMap((server) =>
-      [
-        volumeLoss(server, volumesOf(server.part, around), system?.storage) ?? [],
-        system?.storage?.losses?.(server, database) ?? [],
-      ]
-        .flat()
-        .map((loss) => ({ ...loss, object: objectOf(server.part) })),
-    )
+  const hasMounts = ({ kind }: Part): boolean => !topology.isPlanned || WRITTEN_KINDS.has(kind)
+  const ofServers = storingServers(database).flatMap((server) =>
+    [
+      (hasMounts(server.part) &&
+        volumeLoss(server, volumesOf(server.part, around), system?.storage)) ||
+        [],
+      system?.storage?.losses?.(server, database, around) ?? [],
+    ]
+      .flat()
+      .map((loss) => ({ ...loss, object: objectOf(server.part) })),
+  )
   return [...ofServers, ...leavingHooks(database)]
 }
 

@@ -17,6 +17,10 @@ const HARMLESS_LINE =
 const EXEC = /^(?:kubectl|oc)\b.*? exec .*? -- +(\S+)(.*)/i
 const REDIRECTION = /> *(?!\/dev\/null|\$null)[\w$"'./]/
 
+/** Values that are in no file. A variable after the chart's path may hold any options. */
+export const OTHER_VALUES: RegExp =
+  /--(set|post-renderer|reuse)|[/.]\S*\s(.*\s)?(?<!(-[nf]|namespace|values|timeout|context|version) )"?\$/
+
 /** The commands of a script, or the lines of another file. */
 export function commandsIn(text: string): string[] {
   return text

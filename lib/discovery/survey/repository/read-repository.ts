@@ -300,7 +300,8 @@ class Reader {
     const snapshots = [...places.values()].flatMap(snapshotsAmong)
     for (const { path, pieces: some } of snapshots) {
       const objects = distinct(some.flatMap((piece) => piece.objects))
-      await this.#follower.add({ name: this.#repository.nameOf(path), objects })
+      const [only] = some.length === 1 ? some : []
+      await this.#follower.add({ name: this.#repository.nameOf(only?.path ?? path), objects })
     }
     const taken = new Set(snapshots.flatMap((one) => one.pieces))
     const pieces = withNamespaces(

@@ -20,6 +20,7 @@ import {
   installsChart,
   isHarmless,
   namesFolder,
+  OTHER_VALUES,
   patternOf,
   wordsIn,
 } from './commands.ts'
@@ -154,9 +155,15 @@ export class UnreadFiles {
       if (!named.test(command) && !namesPath(command)) return false
       return installsChart(command) || !isHarmless(command, system?.clients)
     }
+    // In `charts/$APP` or a loop over `charts/*`, any chart may get the values.
+    const setsAny = (commands: readonly string[]): boolean =>
+      chart !== undefined &&
+      commands.some((one) => installsChart(one) && OTHER_VALUES.test(one)) &&
+      commands.flatMap(wordsIn).some((word) => word.includes('*') && namesFolder(word, chart, []))
     return [
       ...[...this.#commands].flatMap(([file, commands]) => {
-        if (!this.#undecodable.has(file) && !commands.some((one) => concerns(file, one))) return []
+        const isSuspect = setsAny(commands) || commands.some((one) => concerns(file, one))
+        if (!this.#undecodable.has(file) && !isSuspect) return []
         const path = this.#repository.nameOf(file)
         const reason = `${path} may change this database, and was not read. If it doesn't, add --exclude ${shellWord(path)}.`
         return { path, reason }

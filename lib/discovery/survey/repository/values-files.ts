@@ -2,10 +2,18 @@
 import { basename, dirname, join, relative } from 'node:path'
 import { isMap, parseDocument } from 'yaml'
 import { shellWord } from '../../../base/std/shell-word.ts'
+import { TEMPLATE_FILE } from '../../../cluster/manifests/repository/read-file.ts'
 import { isWithin, type Repository } from '../../../cluster/manifests/repository/repository.ts'
 import type { Unapplied } from '../../../cluster/manifests/repository/source.ts'
 import { distinctBy } from '../../topology/assumed-pools.ts'
-import { commandsIn, installsChart, namesFolder, patternOf, wordsIn } from './commands.ts'
+import {
+  commandsIn,
+  installsChart,
+  namesFolder,
+  OTHER_VALUES,
+  patternOf,
+  wordsIn,
+} from './commands.ts'
 import type { UnreadFiles } from './unread-files.ts'
 
 export interface ChartValues {
@@ -18,10 +26,6 @@ export interface ChartValues {
 /** Without this or the name of a database, a chart is not worth more calls of helm. */
 const MAY_STORE = /StatefulSet|[cC]laim|^kind: *\w*Cluster\b|^dependencies:/m
 
-/** Values that are in no file. A variable after the chart's path may hold any options. */
-const OTHER_VALUES =
-  /--(set|post-renderer|reuse)|[/.]\S*\s(.*\s)?(?<!(-[nf]|namespace|values|timeout|context|version) )"?\$/
-
 /**
  * A file is for a chart if a command gives it to the chart, or if it has some of the chart's keys and its path
  * has the chart's name. With the keys alone, it would be a guess, and could raise a wrong risk.
@@ -29,9 +33,9 @@ const OTHER_VALUES =
 export function valuesOf(chart: string, repository: Repository, unread: UnreadFiles): ChartValues {
   const own = repository.walk(chart)
   const defaults = join(chart, 'values.yaml')
-  const files = unread
-    .scripts()
-    .filter((file) => /\.ya?ml$|values[^/]*\.json$/.test(file) && unread.isUnread(file))
+  const matching = (name: RegExp): string[] =>
+    unread.scripts().filter((file) => name.test(file) && unread.isUnread(file))
+  const files = matching(/\.ya?ml$|values[^/]*\.json$/)
   const installs = [...unread.scripts(), ...unread.readmes()]
     .filter((file) => /helm/i.test(unread.textOf(file)))
     .flatMap((file) =>
@@ -71,19 +75,21 @@ export function valuesOf(chart: string, repository: Repository, unread: UnreadFi
       .flatMap(wordsIn)
       .some(
         (word) =>
-          /\w\.(ya?ml|json)$/.test(word) && word !== 'values.yaml' && patternOf(word).test(file),
+          /\w\.(ya?ml|json)\b/.test(word) && word !== 'values.yaml' && patternOf(word).test(file),
       )
   // The settings of pipelines and editors are hidden files.
   const isFree = (file: string): boolean =>
     (basename(file).includes('values') || !/(^|\/)\.\w/.test(relative(chart, file))) &&
     (isWithin(file, chart) ||
       !(charts.some((one) => one !== chart && isNamedFor(file, one)) || isUsed(file)))
-  const candidates = files.filter(
+  const candidates = [...files, ...matching(TEMPLATE_FILE)].filter(
     (file) =>
       !given.flat().includes(file) && (isBeside(file) || (shareOf(file) > 0 && isFree(file))),
   )
   const sure = candidates.filter(
-    (file) => isNamedFor(file, chart) || (charts.length === 1 && shareOf(file) > 0.5),
+    (file) =>
+      files.includes(file) &&
+      (isNamedFor(file, chart) || (charts.length === 1 && shareOf(file) > 0.5)),
   )
   const sets = distinctBy([...given, ...sure.map((file) => [file])], (set) => set)
   const text = [...own, ...sets.flat()].map((file) => unread.textOf(file)).join('\n')
@@ -94,7 +100,7 @@ export function valuesOf(chart: string, repository: Repository, unread: UnreadFi
     .map((path) => ({
       path,
       reason: `${path} may have values for its chart, and was not applied.`,
-      command: `npx zonefall survey -f ${shellWord(repository.nameOf(chart))} --values ${shellWord(path)}`,
+      command: `npx zonefall survey -f ${shellWord(repository.nameOf(chart))} --values ${TEMPLATE_FILE.test(path) ? 'RENDERED_FILE' : shellWord(path)}`,
     }))
   return { sets, unsure }
 }
