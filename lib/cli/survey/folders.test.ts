@@ -164,7 +164,10 @@ test('a database sees the class in a shared folder, but not that of an alternati
 
 const votes = (on: string, name = 'votes') => workload(name, 'etcd', on)
 const exported = (objects: TestObject[]) =>
-  objects.map((one, uid) => ({ ...one, metadata: Object.assign({ uid: `${uid}` }, one.metadata) }))
+  objects.map((one, uid) => ({
+    ...one,
+    metadata: Object.assign({ uid: `${uid} of ${objects.length}` }, one.metadata),
+  }))
 const SOUND = [...nodes(), ...votes('a1 b1 c1')]
 
 test.for<[string, Record<string, unknown>, string]>([
@@ -192,6 +195,33 @@ test.for<[string, Record<string, unknown>, string]>([
       .map((one) => `${one.name} ${one.result === 'at-risk' ? one.risks[0]?.id : one.result}`)
       .toSorted(),
   ).toEqual(['votes no-risk-found', `${name} single-pod`])
+})
+
+const [SET, ...RUNNING] = votes('a1 a2 b1')
+
+test.for<[string, TestObject[], string]>([
+  ['pods', exported(RUNNING), 'majority-in-one-zone'],
+  ['pods without uids', RUNNING, 'majority-in-one-zone'],
+  ['volumes', exported(RUNNING.filter(({ kind }) => kind !== 'Pod')), 'pods-not-ready'],
+])('an export with %s takes its StatefulSet from a manifest', async ([, objects, risk]) => {
+  const root = repositoryOf({ 'a.yaml': exported(nodes()), 'b.yaml': objects, 'c.yaml': SET })
+  const { databases } = await makeSurvey({ file: [root] })
+  expect(databases.flatMap(({ risks }) => risks.map(({ id }) => id))).toContain(risk)
+})
+
+test('an object that was exported twice is one object', async () => {
+  const all = exported(votes('a1 b1 c1'))
+  const later = { ...all[0], status: { replicas: 3 } }
+  const root = repositoryOf({ 'a.yaml': exported(nodes()), 'b.yaml': all, 'c.yaml': later })
+  expect(rowsOf(await makeSurvey({ file: [root] }), root)).toEqual(['shop/votes no-risk-found .'])
+})
+
+test.for([
+  ['a1 b1', 'cant-tell'],
+  ['a1 b1 c1', 'no-risk-found'],
+])('a manifest beside the Nodes %s gives %s', async ([names, result]) => {
+  const root = repositoryOf({ 'a.yaml': exported(nodes(names)), 'b.yaml': postgres('orders') })
+  expect(rowsOf(await makeSurvey({ file: [root] }), root)).toEqual([`default/orders ${result} .`])
 })
 
 test("the volumes of an export don't limit a manifest", async () => {

@@ -46,6 +46,7 @@ import { oldestVersionOf } from '../../discovery/topology/eksctl-pools.ts'
 import type { KnownPool } from '../../discovery/topology/pool.ts'
 import {
   defaultsInSchemas,
+  hasFewZones,
   limitsVolumes,
   poolsAround,
   selectedPools,
@@ -102,6 +103,7 @@ export function surveyContents(
     definers: [
       ...objects.filter(mayLimitNodes).map(({ origin }) => origin),
       ...files.definersOfNodes(),
+      ...found.flatMap(({ source, view }) => (hasFewZones(view) ? source.name : [])),
     ],
   }
   const all = [

@@ -1,5 +1,6 @@
 /** Collects what the readers have assumed or left out for one database. `assessSubjects` decides what follows. */
 import { listAt, recordAt, textAt, textsAt, valueAt } from '../../base/std/fields.ts'
+import { ZONE_LABEL } from '../../cluster/kube/volume-affinity.ts'
 import { isSops } from '../../cluster/manifests/read/encrypted.ts'
 import {
   fileOf,
@@ -22,6 +23,7 @@ import {
   zonesOfPool,
 } from '../../discovery/topology/known-pools.ts'
 import type { KnownPool } from '../../discovery/topology/pool.ts'
+import type { ClusterView } from '../../discovery/topology/read-cluster.ts'
 
 /** No rule reads these. */
 const WITHOUT_EFFECT = /^metadata\.name(space)?$|\.resources\./
@@ -129,7 +131,7 @@ export function unappliedNodes(
     ],
     [
       !hasZones && definers[0],
-      'defines nodes, and their zones were not read. Survey the cluster, or vouch for three zones in the annotation zonefall.io/accept-unread',
+      'defines nodes, and their zones were not applied. Survey the cluster, or vouch for three zones in the annotation zonefall.io/accept-unread',
     ],
   ]
   return doubts.flatMap(([origin, text, wasRead]) =>
@@ -137,6 +139,11 @@ export function unappliedNodes(
       ? { path: fileOf(origin), reason: `${origin} ${text}.`, ...(wasRead && { wasRead }) }
       : [],
   )
+}
+
+/** Whether it is the snapshot of a cluster with fewer than three zones. */
+export function hasFewZones({ isPlanned, nodes }: ClusterView): boolean {
+  return !isPlanned && new Set(nodes.map(({ metadata }) => metadata?.labels?.[ZONE_LABEL])).size < 3
 }
 
 /** A volume that is tied to some nodes, or a class whose volumes may be in fewer than three zones. */

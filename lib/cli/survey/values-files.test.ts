@@ -51,6 +51,12 @@ test.runIf(needsTool('helm')).for<[string, Files, string[]]>([
   ['its name in a variable', { 'a.sh': 'helm install $APP charts/$APP --set a=1' }, IN_DOUBT],
   ['that, without values', { 'a.sh': 'helm install $APP charts/$APP' }, [OWN]],
   ['a loop', { 'a.sh': 'for c in charts/*; do helm install a "$c" --set a=1; done' }, IN_DOUBT],
+  [
+    'a loop and another chart',
+    { 'a.sh': 'for c in charts/*; do :; done; helm install $A charts/api --set a=$B' },
+    [OWN],
+  ],
+  ['a template with one of its keys', { 'a.yml.tmpl': 'replicas: 1\nroute: {}' }, [OWN]],
   ['a loop that lints', { 'a.sh': 'for c in charts/*; do helm lint "$c"; done' }, [OWN]],
   ['a template of values', { 'charts/ring/values-prod.yaml.tpl': 'replicas: ${N}' }, IN_DOUBT],
   ['one elsewhere', { 'envs/prod/values.yaml.gotmpl': 'replicas: {{ .N }}' }, IN_DOUBT],

@@ -15,6 +15,10 @@ export const VALKEY_PITFALLS: Pitfalls = {
   },
   followed: (workload) => [
     ...workload.settings(VALKEY).matching(/^(replica|slave)of$/),
+    ...workload.variables(/^(REDIS_MASTER|VALKEY_PRIMARY)_HOST$/, /^/, {
+      ignoresVariables: ({ isBitnami, variables }) =>
+        !isBitnami || !variables.some(({ name }) => /_(REPLICATION_MODE|SENTINEL_\w+)$/.test(name)),
+    }),
     // The first word is the name under which Sentinel knows the servers.
     ...sentinelDirectives(workload, 'monitor').map((one) =>
       derived(one.value.replace(/^\S+/, ''), one),

@@ -215,6 +215,7 @@ test('a member without a vote confirms no write for a majority', () => {
 
 const redis = (name: string, on: string, args: string, options: Workload = {}) =>
   workload(name, 'redis', on, { container: { args: args.split(' ') }, ...options })
+const FOLLOWS = { env: { REDIS_REPLICATION_MODE: 'slave', REDIS_MASTER_HOST: 'cache-master' } }
 const isInDoubt = (...objects: TestObject[][]) =>
   discover(
     viewOfObjects([nodes(), ...objects].flat().map((object) => ({ object, origin: 'db.yaml:1' })))
@@ -226,6 +227,13 @@ test.for<[string, boolean, string, Workload?]>([
   ['follows its Service', false, '--slaveof cache-master.shop.svc 6379'],
   ['follows a variable', false, '--replicaof $(HOST) 6379', { env: { HOST: 'cache-master' } }],
   ['follows a pod by its full name', false, '--replicaof cache-master-0.cache-master.shop 6379'],
+  [
+    "has Bitnami's variables",
+    false,
+    '--port 6379',
+    { ...FOLLOWS, container: { image: 'bitnami/redis' } },
+  ],
+  ['ignores those variables', true, '--port 6379', FOLLOWS],
   ['follows a namesake elsewhere', true, '--replicaof cache-master.prod.svc 6379'],
   ['only mentions the other', true, '--port 6379', { env: { SOURCE: 'cache-master-0' } }],
 ])('a hand-written replica that %s is in doubt: %s', ([, isUnsure, args, options]) => {
@@ -355,4 +363,14 @@ test.for([
       }),
     ),
   ).toEqual([isUnsure])
+})
+
+test("a tier whose cluster's name is unknown joins the masters that it lists", () => {
+  const tier = (name: string, env: Record<string, string>) =>
+    workload(name, 'elasticsearch', 'a1 b1 c1', {
+      env: { ...env, 'cluster.initial_master_nodes': 'hot-0' },
+    })
+  expect(partsOf(tier('hot', { 'cluster.name': 'logs' }), tier('warm', {}))).toEqual([
+    ['hot', 'warm'],
+  ])
 })

@@ -210,7 +210,7 @@ function joinListed(groups: readonly Group[], around: Surroundings): readonly Gr
       (a, b) => Number(a.isWitness) - Number(b.isWitness) || a.name.localeCompare(b.name),
     )
     const sets = new Set(
-      [...linked].map(({ parts }) => system.groupOf?.(around.configOf(parts[0]))),
+      [...linked].flatMap(({ parts }) => system.groupOf?.(around.configOf(parts[0])) ?? []),
     )
     if (!home || others.length === 0 || sets.size > 1) continue
     const isGuessed = !isCertain(link) && others.some(({ isWitness }) => !isWitness)

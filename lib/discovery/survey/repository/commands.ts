@@ -65,6 +65,13 @@ export function installsChart(command: string): boolean {
   return verb !== undefined && (!onlyPrints || /\|.*\b(apply|create)\b/.test(command))
 }
 
+/** Whether a command of helm spells out its chart, before the options that may have paths too. */
+export function namesOneChart(command: string): boolean {
+  const [start = ''] = command.split(/\s(-f|--(set|values|kube|post))/)
+  const operands = start.replace(/^.*?\s(install|upgrade|template)\s/, '')
+  return wordsIn(operands).some((word) => word.includes('/') && !word.includes('*'))
+}
+
 /** The words that may be paths. A variable in them becomes `*`. */
 export function wordsIn(command: string): string[] {
   return command.replaceAll(/"?\$(\{[^}]*\}|\w+)"?/g, '*').match(/[\w./*-]+/g) ?? []

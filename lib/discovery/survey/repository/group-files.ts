@@ -2,7 +2,7 @@ import { dirname, join, sep } from 'node:path'
 import { isDeepStrictEqual } from 'node:util'
 import type { ManifestObject } from '../../../cluster/manifests/manifest-object.ts'
 import { textsIn } from '../../../cluster/manifests/without-nulls.ts'
-import { groupKindOf, valueAt } from '../../../base/std/fields.ts'
+import { groupKindOf, textAt, valueAt } from '../../../base/std/fields.ts'
 import { withMetadata } from './render-kustomization.ts'
 
 /** The objects of one file, or of something that the user named and that was rendered. */
@@ -68,18 +68,33 @@ export function groupFiles<T extends Piece>(pieces: readonly T[]): Group<T>[] {
 }
 
 /**
- * Nodes turn the files beside them into the snapshot of a cluster. An API server gives each object
- * a uid, so where the Nodes have one, a file without any is a manifest.
+ * Nodes turn the exported files beside them into the snapshot of a cluster. It borrows what it lacks
+ * from the other files, because tools such as kubectl-neat remove the signs of an export.
  */
 export function snapshotsAmong<T extends Piece>(pieces: readonly T[]): Group<T>[] {
-  const hasNodes = ({ objects }: T): boolean =>
-    objects.some(({ object }) => object.kind === 'Node' && object.apiVersion === 'v1')
-  const hasUid = ({ objects }: T): boolean => objects.some(({ object }) => object.metadata.uid)
-  const ofNodes = pieces.filter(hasNodes)
-  if (ofNodes.length === 0) return []
-  return groupFiles(ofNodes.every(hasUid) ? pieces.filter(hasUid) : pieces).filter((group) =>
-    group.pieces.some(hasNodes),
-  )
+  const hasNodes = ({ objects }: T): boolean => objects.some(isNode)
+  if (!pieces.some(hasNodes)) return []
+  const isExport = ({ objects }: T): boolean =>
+    objects.some(
+      (one) => isNode(one) || valueAt(one.object, 'spec.nodeName') || one.object.metadata.uid,
+    )
+  const others = pieces.flatMap((piece) => (isExport(piece) ? [] : piece.objects))
+  return groupFiles(pieces.filter(isExport))
+    .filter((group) => group.pieces.some(hasNodes))
+    .map((group) => {
+      const names = [...group.pieces.flatMap(({ objects }) => objects), ...others]
+        .filter(({ object }) => /^(Pod|PersistentVolume)$/.test(object.kind ?? ''))
+        .map(({ object }) => textAt(object, 'spec.claimRef.name') ?? object.metadata.name)
+      // A StatefulSet without a pod or a volume is not deployed there.
+      const isThere = ({ object: { kind, metadata } }: ManifestObject): boolean =>
+        kind !== 'StatefulSet' ||
+        names.some((name) => `-${name}`.replace(/-\d+$/, '').endsWith(`-${metadata.name}`))
+      return { ...group, borrowed: others.filter(isThere) }
+    })
+}
+
+function isNode({ object }: ManifestObject): boolean {
+  return object.kind === 'Node' && object.apiVersion === 'v1'
 }
 
 type Shared = ReadonlyMap<string, readonly ManifestObject[]>
@@ -136,10 +151,12 @@ function conflictsOf(
     const byChild = Map.groupBy(same, ({ child }) => child)
     for (const [child, some] of byChild)
       if (!isFile(child) && some.some(({ path }) => path !== some[0]?.path)) divided.add(child)
-    // Files may repeat an object without a change.
-    const isRepeat = same.every(
-      ({ child, one }) => isFile(child) && isDeepStrictEqual(one.object, first.one.object),
-    )
+    // Files may repeat an object. Only other Nodes show that an export is of another time.
+    const uid = isNode(first.one) ? undefined : first.one.object.metadata.uid
+    const isSame = ({ object }: ManifestObject): boolean =>
+      (uid !== undefined && object.metadata.uid === uid) ||
+      isDeepStrictEqual(object, first.one.object)
+    const isRepeat = same.every(({ child, one }) => isFile(child) && isSame(one))
     if (byChild.size > 1 && !isRepeat) for (const child of byChild.keys()) rivals.add(child)
   }
   return { rivals, divided }

@@ -298,8 +298,8 @@ class Reader {
     const valid = all.filter((piece) => piece.objects.length > 0 && this.#hasNoRepeats(piece))
     const places = Map.groupBy(valid, ({ path, isNamed }) => (isNamed ? '' : dirname(path)))
     const snapshots = [...places.values()].flatMap(snapshotsAmong)
-    for (const { path, pieces: some } of snapshots) {
-      const objects = distinct(some.flatMap((piece) => piece.objects))
+    for (const { path, pieces: some, borrowed } of snapshots) {
+      const objects = distinct([...some.flatMap((piece) => piece.objects), ...borrowed])
       const [only] = some.length === 1 ? some : []
       await this.#follower.add({ name: this.#repository.nameOf(only?.path ?? path), objects })
     }

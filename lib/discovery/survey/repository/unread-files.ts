@@ -20,6 +20,7 @@ import {
   installsChart,
   isHarmless,
   namesFolder,
+  namesOneChart,
   OTHER_VALUES,
   patternOf,
   wordsIn,
@@ -158,7 +159,7 @@ export class UnreadFiles {
     // In `charts/$APP` or a loop over `charts/*`, any chart may get the values.
     const setsAny = (commands: readonly string[]): boolean =>
       chart !== undefined &&
-      commands.some((one) => installsChart(one) && OTHER_VALUES.test(one)) &&
+      commands.some((one) => installsChart(one) && OTHER_VALUES.test(one) && !namesOneChart(one)) &&
       commands.flatMap(wordsIn).some((word) => word.includes('*') && namesFolder(word, chart, []))
     return [
       ...[...this.#commands].flatMap(([file, commands]) => {

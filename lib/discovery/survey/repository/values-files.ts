@@ -82,7 +82,10 @@ export function valuesOf(chart: string, repository: Repository, unread: UnreadFi
     (basename(file).includes('values') || !/(^|\/)\.\w/.test(relative(chart, file))) &&
     (isWithin(file, chart) ||
       !(charts.some((one) => one !== chart && isNamedFor(file, one)) || isUsed(file)))
-  const candidates = [...files, ...matching(TEMPLATE_FILE)].filter(
+  const templates = matching(TEMPLATE_FILE).filter(
+    (file) => relative(chart, file).includes('values') || shareOf(file) > 0.5,
+  )
+  const candidates = [...files, ...templates].filter(
     (file) =>
       !given.flat().includes(file) && (isBeside(file) || (shareOf(file) > 0 && isFree(file))),
   )
