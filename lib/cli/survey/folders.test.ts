@@ -209,6 +209,18 @@ test.for<[string, TestObject[], string]>([
   expect(databases.flatMap(({ risks }) => risks.map(({ id }) => id))).toContain(risk)
 })
 
+test('an edited copy of an exported object is judged too', async () => {
+  const copyWith = (instances: number) => ({
+    ...postgres('', instances),
+    metadata: { name: 'orders', uid: '1' },
+  })
+  const root = repositoryOf({ 'a.yaml': copyWith(3), 'b.yaml': copyWith(1) })
+  expect(rowsOf(await makeSurvey({ file: [root] }), root)).toEqual([
+    'default/orders at-risk b.yaml',
+    'default/orders no-risk-found a.yaml',
+  ])
+})
+
 test('an object that was exported twice is one object', async () => {
   const all = exported(votes('a1 b1 c1'))
   const later = { ...all[0], status: { replicas: 3 } }

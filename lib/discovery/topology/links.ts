@@ -27,7 +27,7 @@ export function areOfTwoSets(a: Group, b: Group, around: Surroundings): boolean 
   const differ = (nameOf: (part: Part) => string | undefined): boolean =>
     new Set([...a.parts, ...b.parts].flatMap((part) => nameOf(part) ?? [])).size > 1
   const isWhole = (one: Group, other: Group, read: ReadList): boolean => {
-    // A guess counts here, because two databases have all the risks of one.
+    // A guess counts here, because keeping them apart hides no risk.
     const names = namesIn(one, around, (config) => read(config).map(({ value }) => parsed(value)))
     return names.some(isHostOf(one, around)) && !names.some(isHostOf(other, around))
   }
@@ -61,7 +61,7 @@ export function lists(one: Group, other: Group, around: Surroundings): boolean {
   return allListedBy(one, around).some(isHostOf(other, around))
 }
 
-/** Whether a setting is sure to have a host outside of it there. */
+/** Whether such a setting has a host that is not its own. */
 export function listsOthers(one: Group, around: Surroundings): boolean {
   return !allListedBy(one, around).every(isHostOf(one, around))
 }

@@ -151,15 +151,21 @@ function conflictsOf(
     const byChild = Map.groupBy(same, ({ child }) => child)
     for (const [child, some] of byChild)
       if (!isFile(child) && some.some(({ path }) => path !== some[0]?.path)) divided.add(child)
-    // Files may repeat an object. Only other Nodes show that an export is of another time.
-    const uid = isNode(first.one) ? undefined : first.one.object.metadata.uid
-    const isSame = ({ object }: ManifestObject): boolean =>
-      (uid !== undefined && object.metadata.uid === uid) ||
-      isDeepStrictEqual(object, first.one.object)
-    const isRepeat = same.every(({ child, one }) => isFile(child) && isSame(one))
+    // Files may repeat an object without a change.
+    const isRepeat = same.every(
+      ({ child, one }) => isFile(child) && isDeepStrictEqual(contentOf(one), contentOf(first.one)),
+    )
     if (byChild.size > 1 && !isRepeat) for (const child of byChild.keys()) rivals.add(child)
   }
   return { rivals, divided }
+}
+
+/** What two exports of an unchanged object have in common. Only its Nodes show that a snapshot is of another time. */
+function contentOf(one: ManifestObject): object {
+  const { name, labels, annotations } = one.object.metadata
+  return isNode(one)
+    ? one.object
+    : { ...one.object, metadata: { name, labels, annotations }, status: {} }
 }
 
 /** The default StorageClass has the empty name, too. A Job is filed under each host that it may name. */
