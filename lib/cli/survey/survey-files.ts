@@ -193,10 +193,11 @@ function surveySource(
         : undefined,
     (one) => {
       const objects = objectsOf(one.outlook, byName)
+      const lackOfNodes = aboutExport(one)
       const ofManifests = (): Unapplied[] => [
         ...files.about(one, source, objects),
         ...unseenObjects(source, one),
-        ...[aboutExport(one) ?? []].flat().map((reason) => ({ reason })),
+        ...(lackOfNodes === undefined ? [] : [{ reason: lackOfNodes }]),
         ...unappliedNodes(one, { pools, disputed }, definers),
         ...unappliedVolumes(source, one, objects, volumes),
       ]

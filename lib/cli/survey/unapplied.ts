@@ -1,6 +1,5 @@
 /** Collects what the readers have assumed or left out for one database. `assessSubjects` decides what follows. */
 import { listAt, recordAt, textAt, textsAt, valueAt } from '../../base/std/fields.ts'
-import { ZONE_LABEL } from '../../cluster/kube/volume-affinity.ts'
 import { isSops } from '../../cluster/manifests/read/encrypted.ts'
 import {
   fileOf,
@@ -22,6 +21,7 @@ import {
   selectsNodes,
   zonesOfPool,
 } from '../../discovery/topology/known-pools.ts'
+import { zonesOf } from '../../discovery/topology/node-index.ts'
 import type { KnownPool } from '../../discovery/topology/pool.ts'
 import type { ClusterView } from '../../discovery/topology/read-cluster.ts'
 
@@ -143,7 +143,7 @@ export function unappliedNodes(
 
 /** Whether it is the snapshot of a cluster with fewer than three zones. */
 export function hasFewZones({ isPlanned, nodes }: ClusterView): boolean {
-  return !isPlanned && new Set(nodes.map(({ metadata }) => metadata?.labels?.[ZONE_LABEL])).size < 3
+  return !isPlanned && zonesOf(nodes).length < 3
 }
 
 /** A volume that is tied to some nodes, or a class whose volumes may be in fewer than three zones. */

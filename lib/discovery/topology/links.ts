@@ -111,7 +111,6 @@ function isHostOf(one: Group, around: Surroundings): (name: string) => boolean {
  * @param after gives the pattern that must follow the name of a Service
  */
 function hostsOf({ parts }: Group, around: Surroundings, after?: (name: string) => string): RegExp {
-  const { namespace } = parts[0].shared
   const pods = parts.flatMap(({ members }) => members)
   const services = new Set([
     ...parts.flatMap(({ shared }) => shared.serviceName || []),
@@ -119,20 +118,27 @@ function hostsOf({ parts }: Group, around: Surroundings, after?: (name: string) 
       .flatMap(({ pod }) => (pod ? around.servicesOf(pod) : []))
       .flatMap(({ metadata }) => metadata?.name ?? []),
   ])
-  // Manifests without a namespace count as those of `default`, but their own hosts may show another.
-  const afterService = new RegExp(
-    `(?<=(?<![\\w-])(${[...services].map((name) => RegExp.escape(name)).join('|') || '(?!)'})\\.)[\\w-]+`,
-    'g',
-  )
-  const shown =
-    namespace === 'default' && around.view.isPlanned
-      ? parts.flatMap((part) => around.configOf(part).text.match(afterService) ?? [])
-      : []
-  const homes = [...new Set([RegExp.escape(namespace), ...shown])].join('|')
+  const homes = namespacesOf(parts, [...services], around)
+    .map((name) => RegExp.escape(name))
+    .join('|')
   const elsewhere = `\\.(?!(${homes})(?![\\w-]|\\.(?!svc)[a-z]))[a-z\\d]`
   const hosts = [
     ...pods.map(({ name }) => `${RegExp.escape(name)}(?!\\.[\\w-]+${elsewhere})`),
     ...[...services].map((name) => `${RegExp.escape(name)}(?!${elsewhere})${after?.(name) ?? ''}`),
   ]
   return new RegExp(`(?<![\\w-])(${hosts.join('|') || '(?!)'})(?![\\w-])`)
+}
+
+/** Manifests without a namespace count as those of `default`, but their own hosts may show another. */
+function namespacesOf(
+  parts: Group['parts'],
+  services: readonly string[],
+  around: Surroundings,
+): string[] {
+  const { namespace } = parts[0].shared
+  if (namespace !== 'default' || !around.view.isPlanned || services.length === 0) return [namespace]
+  const names = services.map((name) => RegExp.escape(name)).join('|')
+  const afterService = new RegExp(`(?<=(?<![\\w-])(${names})\\.)[\\w-]+`, 'g')
+  const shown = parts.flatMap((part) => around.configOf(part).text.match(afterService) ?? [])
+  return [...new Set([namespace, ...shown])]
 }

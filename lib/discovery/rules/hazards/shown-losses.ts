@@ -8,7 +8,7 @@ import { requestsOf } from '../../server-config/requests.ts'
 import { allSystems } from '../../topology/catalog.ts'
 import type { DiscoveredDatabase } from '../../topology/discover.ts'
 import type { Outline } from '../../topology/outline.ts'
-import { objectOf, type Part } from '../../topology/parts.ts'
+import { objectOf } from '../../topology/parts.ts'
 import type { ShownLoss } from '../../topology/storage.ts'
 import { storingServers, volumesOf } from './storing-servers.ts'
 import { volumeLoss } from './volume-losses.ts'
@@ -31,17 +31,15 @@ export function allHazards(): Hazard[] {
 export function shownLosses(database: DiscoveredDatabase): (ShownLoss & { object: string })[] {
   const { system, around, topology } = database
   if (around.view.database) return ofOutline(around.view.database.outline, database)
-  const hasMounts = ({ kind }: Part): boolean => !topology.isPlanned || WRITTEN_KINDS.has(kind)
-  const ofServers = storingServers(database).flatMap((server) =>
-    [
-      (hasMounts(server.part) &&
-        volumeLoss(server, volumesOf(server.part, around), system?.storage)) ||
-        [],
-      system?.storage?.losses?.(server, database, around) ?? [],
-    ]
+  const ofServers = storingServers(database).flatMap((server) => {
+    const hasMounts = !topology.isPlanned || WRITTEN_KINDS.has(server.part.kind)
+    const ofVolumes = hasMounts
+      ? volumeLoss(server, volumesOf(server.part, around), system?.storage)
+      : undefined
+    return [ofVolumes ?? [], system?.storage?.losses?.(server, database, around) ?? []]
       .flat()
-      .map((loss) => ({ ...loss, object: objectOf(server.part) })),
-  )
+      .map((loss) => ({ ...loss, object: objectOf(server.part) }))
+  })
   return [...ofServers, ...leavingHooks(database)]
 }
 
