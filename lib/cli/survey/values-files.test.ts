@@ -61,6 +61,29 @@ test.runIf(needsTool('helm')).for<[string, Files, string[]]>([
   ['a template of values', { 'charts/ring/values-prod.yaml.tpl': 'replicas: ${N}' }, IN_DOUBT],
   ['one elsewhere', { 'envs/prod/values.yaml.gotmpl': 'replicas: {{ .N }}' }, IN_DOUBT],
   ['one with other keys', { 'envs/prod/values.yaml.j2': 'domain: {{ a }}' }, [OWN]],
+  ['values from a pipe', { 'a.sh': `cat helm/prod.txt | ${INSTALL} -f -` }, IN_DOUBT],
+  [
+    'a script that edits its values',
+    { 'a.sh': 'yq -i .replicas=1 charts/ring/values.yaml' },
+    IN_DOUBT,
+  ],
+  ["one that edits another chart's", { 'a.sh': 'yq -i .replicas=1 charts/api/values.yaml' }, [OWN]],
+  [
+    'a template that a script renders for any chart',
+    {
+      'envs/values.yaml.tpl': 'replicas: ${N}',
+      'a.sh': 'envsubst < envs/values.yaml.tpl > v.yaml\nhelm install $A charts/$A -f v.yaml',
+    },
+    IN_DOUBT,
+  ],
+  [
+    'a template that Terraform renders',
+    {
+      'tf/values.yaml.tftpl': 'replicas: ${n}',
+      'tf/a.tf': 'values = [templatefile("values.yaml.tftpl", {})]',
+    },
+    [OWN],
+  ],
   ['options in a variable', { 'a.sh': `${INSTALL} --wait "$@"` }, IN_DOUBT],
   ['other variables', { 'a.sh': 'helm install "$NAME" ./charts/ring -n "$NAMESPACE"' }, [OWN]],
   ['values that are in no file', { 'a.sh': `${INSTALL} -f "$VALUES"` }, IN_DOUBT],

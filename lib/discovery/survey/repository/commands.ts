@@ -17,6 +17,9 @@ const HARMLESS_LINE =
 const EXEC = /^(?:kubectl|oc)\b.*? exec .*? -- +(\S+)(.*)/i
 const REDIRECTION = /> *(?!\/dev\/null|\$null)[\w$"'./]/
 
+/** A command of helm that renders a chart. */
+export const HELM_COMMAND: RegExp = /\bhelm\b.*?\s(install|upgrade|template)\s/i
+
 /** Values that are in no file. A variable after the chart's path may hold any options. */
 export const OTHER_VALUES: RegExp =
   /--(set|post-renderer|reuse)|[/.]\S*\s(.*\s)?(?<!(-[nf]|namespace|values|timeout|context|version) )"?\$/
@@ -60,7 +63,7 @@ function onlyAsks(command: string, clients: readonly Client[]): boolean {
 
 /** Whether helm installs a chart here, and doesn't only check it. */
 export function installsChart(command: string): boolean {
-  const [, verb] = /\bhelm\b.*?\s(install|upgrade|template)\s/i.exec(command) ?? []
+  const [, verb] = HELM_COMMAND.exec(command) ?? []
   const onlyPrints = verb === 'template' || command.includes('--dry-run')
   return verb !== undefined && (!onlyPrints || /\|.*\b(apply|create)\b/.test(command))
 }

@@ -142,6 +142,12 @@ export class UnreadFiles {
           : isForFolder && namesFolder(word, folder, from),
       )
     }
+    const namesValues = (command: string): boolean =>
+      chart !== undefined &&
+      !installsChart(command) &&
+      wordsIn(command).some(
+        (word) => basename(word).includes('values') && namesFolder(dirname(word), chart, []),
+      )
     const isProxy = (text: string): boolean =>
       system?.proxy?.test(text) === true && text.includes(name)
     const read = new Set(schemas.map(({ path }) => resolve(path)))
@@ -153,7 +159,7 @@ export class UnreadFiles {
       if (system?.schema?.keyword.test(command) && this.#isLanguage(file)) return true
       // A schema's statements were read from its script.
       if (read.has(file) && wordsIn(command).some(isClient)) return false
-      if (!named.test(command) && !namesPath(command)) return false
+      if (!named.test(command) && !namesPath(command) && !namesValues(command)) return false
       return installsChart(command) || !isHarmless(command, system?.clients)
     }
     // In `charts/$APP` or a loop over `charts/*`, any chart may get the values.

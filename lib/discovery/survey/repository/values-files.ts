@@ -8,6 +8,7 @@ import type { Unapplied } from '../../../cluster/manifests/repository/source.ts'
 import { distinctBy } from '../../topology/assumed-pools.ts'
 import {
   commandsIn,
+  HELM_COMMAND,
   installsChart,
   namesFolder,
   OTHER_VALUES,
@@ -72,6 +73,8 @@ export function valuesOf(chart: string, repository: Repository, unread: UnreadFi
       ...unread.scripts().map((one) => unread.textOf(one)),
     ]
       .filter((text) => text.includes(basename(file)))
+      // What a script makes of a template may go to any chart that it installs.
+      .filter((text) => !(TEMPLATE_FILE.test(file) && installsChart(text)))
       .flatMap(wordsIn)
       .some(
         (word) =>
@@ -110,7 +113,7 @@ export function valuesOf(chart: string, repository: Repository, unread: UnreadFi
 
 /** Each choice of files for the `--values` of a command. Empty if one of them is not among the files. */
 function setsOf(command: string, chart: string, files: readonly string[]): string[][] {
-  const [helm = ''] = command.split('|')
+  const helm = command.split('|').find((stage) => HELM_COMMAND.test(stage)) ?? ''
   const words = Array.from(helm.matchAll(/\s(?:-f|--values)[ =]+(\S+)/g), ([, list = '']) =>
     wordsIn(list),
   ).flat()
